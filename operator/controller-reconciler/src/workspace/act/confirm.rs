@@ -21,7 +21,7 @@ use crate::workspace::{
     decide::{decide_under_lock, with_checked_source},
     memo::Memo,
     observe::{Observed, observe},
-    read::{Contents, Uncached, pull_requests, read_snapshot},
+    read::{Contents, Snapshot, Uncached, pull_requests, read_snapshot},
     status::history,
 };
 
@@ -54,11 +54,8 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let mut passed = Box::pin(evaluate_gate(context, run, is_job)).await?;
 
     if passed.later_revisions.need_check() {
-        let checked = passed.later_revisions;
-        if !checked
-            .are_unrelated(context, &passed.observed, &passed.memo)
-            .await
-        {
+        let checked = std::mem::take(&mut passed.later_revisions);
+        if !Box::pin(checked.are_unrelated(context, &passed.observed, &passed.memo)).await {
             return None;
         }
 
@@ -74,32 +71,34 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     // the state over, or a sync can apply the Workspace again. Both change the resource version.
     let metadata = &passed.observed.workspace.metadata;
     if metadata.deletion_timestamp.is_some() {
-        let latest = read_workspace(context, run).await?;
+        let latest = Box::pin(read_workspace(context, run)).await?;
         if latest.metadata.resource_version != metadata.resource_version {
             return None;
         }
     }
 
     // Record the approvers before anything changes.
-    history::begin_apply(context, &passed.observed, run).await;
+    Box::pin(history::begin_apply(context, &passed.observed, run)).await;
     Some(())
 }
 
-/// An apply that the gate allows, provided that the later revisions of its source have the same files for this
+/// The facts on which the gate decides. They assume that the later revisions of the source have the same files for this
 /// Workspace. See [`super::source_check`].
-struct PassedGate {
+struct GateInput {
     observed: Observed,
     memo: Memo,
     later_revisions: LaterRevisions,
 }
 
-/// Evaluates the gate on uncached reads. Returns `None` unless it would request the same apply again.
-async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option<PassedGate> {
+/// Evaluates the gate on uncached reads. Returns what was read, or `None` unless the gate allows the same apply again.
+///
+/// The result is boxed because it is large: each copy of it in the caller would take stack space.
+async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option<Box<GateInput>> {
     let workspace = read_workspace(context, run).await?;
     let now = ashlar_clock::now();
     let memo = context.memos.update(&workspace, None, now);
     let uncached = Uncached::Confirmation { is_job };
-    let mut snapshot = read_snapshot(context, uncached, workspace, None, &memo, now).await;
+    let mut snapshot = Box::pin(read_snapshot(context, uncached, workspace, None, &memo, now)).await;
 
     let reviews = run.approval().and_then(|approval| approval.reviews.as_ref());
     if let Contents::Read {
@@ -123,27 +122,38 @@ async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option
         }
     }
 
-    let mut later_revisions = LaterRevisions::assume_unrelated(&mut snapshot);
-    let mut observed = observe(snapshot);
-    checks::confirm(context, &mut observed).await;
-    if reviews.is_some() && reviews != observed.observation.findings.host.reviews.as_ref() {
+    let mut passed = observe_assuming_unrelated(snapshot, memo.clone());
+    Box::pin(checks::confirm(context, &mut passed.observed)).await;
+    if reviews.is_some() && reviews != passed.observed.observation.findings.host.reviews.as_ref() {
         context.memos.distrust_reviews(&run.workspace.uid, now);
     }
 
-    // A check of the source for newer revisions is due after a restart, a wait in the queue or for the lock, or a
-    // request such as a webhook. Decide twice: as things are, and as if that check had found nothing new. The second
-    // decision counts. If the two differ, the caller must make the check.
-    let unchecked = decide_under_lock(&observed.observation);
-    observed.observation = with_checked_source(&observed.observation);
-    let decision = decide_under_lock(&observed.observation);
-    later_revisions.includes_latest = unchecked != decision;
+    requests_same_apply(&mut passed, run).then_some(passed)
+}
 
-    let is_same_apply = run_request(&observed, &decision)?.info.precondition == run.precondition;
-    is_same_apply.then_some(PassedGate {
-        observed,
+/// Observes the snapshot as if no later revision of the source affected the Workspace.
+fn observe_assuming_unrelated(mut snapshot: Snapshot<'_>, memo: Memo) -> Box<GateInput> {
+    let later_revisions = LaterRevisions::assume_unrelated(&mut snapshot);
+    Box::new(GateInput {
+        observed: observe(snapshot),
         memo,
         later_revisions,
     })
+}
+
+/// Whether the reconciler would request `run` again, if a check of the source found nothing new.
+///
+/// Such a check is due after a restart, a wait in the queue or for the lock, or a request such as a webhook. So this
+/// decides twice: as things are, and as if the check had been made. The second decision counts. If the two differ, the
+/// latest revision is added to those that the caller must check.
+fn requests_same_apply(input: &mut GateInput, run: &RunInfo) -> bool {
+    let observed = &mut input.observed;
+    let unchecked = decide_under_lock(&observed.observation);
+    observed.observation = with_checked_source(&observed.observation);
+    let decision = decide_under_lock(&observed.observation);
+    input.later_revisions.includes_latest = unchecked != decision;
+
+    run_request(observed, &decision).is_some_and(|request| request.info.precondition == run.precondition)
 }
 
 /// Bypasses the cache. Returns `None` if the Workspace is unreadable, or was replaced.

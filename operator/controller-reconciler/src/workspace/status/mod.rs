@@ -292,8 +292,8 @@ async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
         .result()
         .is_some_and(|result| !matches!(result.outcome, Err(RunError::LockHeld(_) | RunError::Abandoned)));
 
-    // A fetch needs no lock, so it can end during another replica's apply. Writing its result would report that apply
-    // as lost, so the result of such a fetch waits for the lock holder too.
+    // A fetch needs no lock, so it can run during another replica's apply. Writing its progress or result would report
+    // that apply as lost, so such a fetch waits for the lock holder too.
     let is_fetch = observed
         .run
         .as_ref()
@@ -305,7 +305,7 @@ async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
         .and_then(|status| status.run.as_ref());
     let may_hide_apply = is_fetch && reported_run.is_some_and(|run| run.name.is_some());
 
-    if (has_result && !may_hide_apply) || has_lock(observed) {
+    if (has_result || has_lock(observed)) && !may_hide_apply {
         return false;
     }
 
