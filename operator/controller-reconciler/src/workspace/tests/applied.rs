@@ -76,11 +76,11 @@ async fn an_unsuccessful_apply_is_reported_until_another_succeeds() {
         let fixture = queued().await;
         assert!(fixture.lock().await);
         begin_apply(&fixture);
+        // Request the next plan first. A retry that started before the request would be followed by a second plan.
+        fixture.annotate(ashlar_api::REQUESTED_AT);
         fixture.finish(Err(error)).await;
         assert_eq!(applied(&fixture), expected);
 
-        fixture.annotate(ashlar_api::REQUESTED_AT);
-        fixture.reconcile().await;
         fixture.finish_plan("sha256:cc", Standing::Pending).await;
         assert_eq!(applied(&fixture), expected);
 

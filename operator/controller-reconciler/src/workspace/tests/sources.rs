@@ -9,7 +9,10 @@ use ashlar_controller_model::{
     sources::{source::FetchRequest, source_mac::FetchedRevision},
 };
 use ashlar_githost::Restoration;
-use ashlar_store::kube::{Presence, WorkspaceKeys, acquire};
+use ashlar_store::{
+    LockInfo,
+    kube::{Presence, WorkspaceKeys, acquire},
+};
 use async_trait::async_trait;
 
 use super::*;
@@ -600,7 +603,8 @@ async fn a_fetch_does_not_report_the_apply_of_another_replica_as_lost() {
     let client = earlier.context.client.clone();
     let slot = earlier.run().request.info.workspace.slot().unwrap();
     let presence = Presence::announce(&client, "team", "earlier").await.unwrap();
-    let _lock = acquire(&client, &slot, &presence, Default::default(), Default::default())
+    let info = LockInfo::here("OperationTypeApply");
+    let _lock = acquire(&client, &slot, &presence, info, Default::default())
         .await
         .unwrap();
 
