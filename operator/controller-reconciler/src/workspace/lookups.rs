@@ -208,6 +208,12 @@ impl Lookups {
         self.not_before
     }
 
+    /// Notes that the result of the last fetch is not used. The next fetch then makes its own lookup, because the events
+    /// that [`Self::start`] has cleared are still unanswered.
+    pub(super) fn discard(&mut self) {
+        self.has_own_event = true;
+    }
+
     /// Whether the last fetch shared the lookup for a push, and no other event has followed.
     pub(super) fn is_for_push(&self) -> bool {
         self.was_shared && self.pushed_at.is_some() && !self.has_own_event

@@ -207,6 +207,14 @@ impl Memos {
         }
     }
 
+    /// Notes that the result of the last fetch is not used, so whatever needed that fetch still does.
+    pub(super) fn discard_fetch(&self, uid: &str) {
+        self.with(uid, |memo| {
+            memo.lookups.discard();
+            memo.recheck = Recheck::Due;
+        });
+    }
+
     /// Notes that a plan or an apply enters its queue.
     pub(super) fn note_queued(&self, uid: &str) {
         if let Some(memo) = self.0.lock().get_mut(uid) {

@@ -33,6 +33,7 @@
 //! | `memo` | What this process remembers about a Workspace between reconciles |
 //! | `schedule` | Intervals, backoffs, and the delay before the next reconcile |
 //! | `lookups` | When to poll a source, and when Workspaces can share one request to its server |
+//! | `foreign_apply` | Postpones fetches while another replica applies the Workspace |
 //! | `own_writes` | Skips a reconcile that only the operator's own status write would cause |
 //! | `run_request` | The parts of a run request that a Workspace's own runs and previews have in common |
 //! | `proposal` | Builds the request for the preview of a pull request, and forecasts the gate's decision |
@@ -75,6 +76,7 @@ pub mod context;
 mod decide;
 mod decision;
 pub mod error;
+mod foreign_apply;
 mod lookups;
 mod memo;
 mod observation;
@@ -132,6 +134,7 @@ use self::{
         watched_objects,
     },
     schedule::{Schedule, requeue_after},
+    status::OTHER_REPLICA_POLL,
 };
 
 /// How often the Pod of a Job is checked. A Job's own reports trigger a reconcile immediately.
@@ -218,6 +221,12 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     context.index.set(namespace, name, watched_objects(&workspace));
     let run = unrecorded_run(context, &workspace, &reference).await?;
 
+    if let Some(run) = &run
+        && Box::pin(foreign_apply::discard_fetch(context, &workspace, run)).await?
+    {
+        return Ok(Action::requeue(OTHER_REPLICA_POLL));
+    }
+
     // Handle the requests of users that need no observation.
     if let Some(delay) = Box::pin(suspension::update(context, &mut workspace)).await? {
         return Ok(Action::requeue(delay));
@@ -261,6 +270,11 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     // Decide.
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
+    if matches!(decision, Decision::Fetch(_))
+        && Box::pin(foreign_apply::is_in_progress(context, &observed.workspace)).await?
+    {
+        return Ok(Action::requeue(OTHER_REPLICA_POLL));
+    }
     add_sync_wait(context, &mut observed, &decision).await;
     if let Some(recheck) = recheck_after(&observed.observation, &decision) {
         context.memos.set_recheck(uid, recheck);

@@ -59,7 +59,7 @@ use super::{
 use crate::cluster::events::Notice;
 
 /// How soon a Workspace is reconciled again while another replica runs it.
-const OTHER_REPLICA_POLL: Duration = Duration::from_secs(5);
+pub(super) const OTHER_REPLICA_POLL: Duration = Duration::from_secs(5);
 
 /// A run that ends within this time is reported only by its result.
 const REPORT_AFTER: Duration = Duration::from_secs(2);
@@ -291,21 +291,7 @@ async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
     let has_result = observed
         .result()
         .is_some_and(|result| !matches!(result.outcome, Err(RunError::LockHeld(_) | RunError::Abandoned)));
-
-    // A fetch needs no lock, so it can run during another replica's apply. Writing its progress or result would report
-    // that apply as lost, so such a fetch waits for the lock holder too.
-    let is_fetch = observed
-        .run
-        .as_ref()
-        .is_some_and(|run| matches!(run.info.kind, RunKind::Fetch(_)));
-    let reported_run = observed
-        .workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.run.as_ref());
-    let may_hide_apply = is_fetch && reported_run.is_some_and(|run| run.name.is_some());
-
-    if (has_result || has_lock(observed)) && !may_hide_apply {
+    if has_result || has_lock(observed) {
         return false;
     }
 

@@ -597,8 +597,6 @@ async fn recording_an_unrelated_commit_needs_no_further_reconcile() {
 async fn a_fetch_does_not_report_the_apply_of_another_replica_as_lost() {
     let earlier = queued(false, Branch(Some("removal"))).await;
     assert!(earlier.lock().await);
-    let run = json!({"phase": "Applying", "name": "app-apply", "startedAt": "2026-01-01T00:00:00Z"});
-    earlier.api.patch(WORKSPACE, &json!({"status": {"run": run}}));
 
     let client = earlier.context.client.clone();
     let slot = earlier.run().request.info.workspace.slot().unwrap();
@@ -608,9 +606,19 @@ async fn a_fetch_does_not_report_the_apply_of_another_replica_as_lost() {
         .await
         .unwrap();
 
+    // The fetch starts before the status reports the apply.
     let fixture = Fixture::start_operator(earlier.api);
-    let before = fixture.status();
+    announce_push(&fixture);
     fixture.reconcile().await;
-    finish_fetch(&fixture, Some("removal")).await;
+    assert!(matches!(fixture.run_kind(), Some(RunKind::Fetch(_))));
+
+    let run = json!({"phase": "Applying", "name": "app-apply", "startedAt": "2026-01-01T00:00:00Z"});
+    fixture.api.patch(WORKSPACE, &json!({"status": {"run": run}}));
+    let before = fixture.status();
+    finish_fetch(&fixture, Some("later")).await;
+    assert_eq!(fixture.status(), before);
+
+    fixture.reconcile().await;
+    assert_eq!(fixture.run_kind(), None);
     assert_eq!(fixture.status(), before);
 }
