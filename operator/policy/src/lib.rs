@@ -41,6 +41,7 @@ pub use names::{RuleName, matches_any};
 pub use rules::{
     Rules,
     evaluate::{needs_masked_value, needs_unknown_value},
+    findings::{RuleFindings, RuleSet},
     lint::validate,
 };
 pub use selector::{covers, selector_warnings, selects};

@@ -8,7 +8,7 @@ use std::{
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{PlanPolicy, PlanPolicySpec, Workspace, escape_line};
-use ashlar_policy::{NameKind, Rules, closure, covers, needs_masked_value, validate, window_mistakes};
+use ashlar_policy::{NameKind, Rules, closure, covers, validate, window_mistakes};
 use ashlar_status::Ruling;
 use jiff::Timestamp;
 use kube::ResourceExt;
@@ -88,11 +88,11 @@ pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> a
     }
 
     let rules = rules_of(&policies, &workspace);
-    let (results, checks) = rules.evaluate_with_checks(&plan, namespace, &workspace.name_any());
-    for result in &results {
+    let findings = rules.findings(&plan, namespace, &workspace.name_any());
+    for result in &findings.results {
         print(&format!("{:?}: {}", result.effect, result.message));
     }
-    for rule in &checks {
+    for rule in &findings.required_checks {
         print(&format!(
             "The operator would run the check of rule {rule}. This command does not run it."
         ));
@@ -101,17 +101,17 @@ pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> a
         print(&delay);
     }
 
-    let (verdict, code) = match Ruling::strictest(&results, []) {
+    let (verdict, code) = match Ruling::strictest(&findings.results, []) {
         Ruling::Denied => ("The plan is denied.", DENIED),
         Ruling::NeedsApproval => ("The plan needs approval.", NEEDS_APPROVAL),
-        _ if checks.is_empty() => ("No rule denies the plan or requires approval.", 0),
+        _ if findings.required_checks.is_empty() => ("No rule denies the plan or requires approval.", 0),
         _ => (
             "The result depends on the checks. No other rule denies the plan or requires approval.",
             0,
         ),
     };
     print(verdict);
-    if results.iter().any(needs_masked_value) {
+    if findings.needs_masked_value {
         printer.note(MASKED_NOTE);
     }
     Ok(code.into())

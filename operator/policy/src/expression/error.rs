@@ -9,6 +9,8 @@ use super::value::{Obstacle, Unavailable};
 /// The function name in an `ExecutionError` about an unknown value. An error passes through `cel` only as a function
 /// name and a message, so the name carries the [`ErrorKind`].
 const UNKNOWN_VALUE: &str = "@unknown";
+/// The function name in an `ExecutionError` about a masked value.
+const MASKED_VALUE: &str = "@masked";
 /// The function name in any other `ExecutionError` that this crate creates.
 const OTHER: &str = "@error";
 
@@ -23,6 +25,8 @@ pub(crate) struct EvaluationError {
 pub(crate) enum ErrorKind {
     /// The expression needs a value that is known only after the apply.
     UnknownValue,
+    /// The expression needs a sensitive value, which the plan's JSON masks.
+    MaskedValue,
     Other,
 }
 
@@ -32,6 +36,9 @@ impl EvaluationError {
         let kind = match &error {
             ExecutionError::FunctionError { function, .. } if function == UNKNOWN_VALUE => {
                 ErrorKind::UnknownValue
+            }
+            ExecutionError::FunctionError { function, .. } if function == MASKED_VALUE => {
+                ErrorKind::MaskedValue
             }
             _ => ErrorKind::Other,
         };
@@ -45,6 +52,7 @@ impl EvaluationError {
     pub(super) fn into_execution(self) -> ExecutionError {
         let function = match self.kind {
             ErrorKind::UnknownValue => UNKNOWN_VALUE,
+            ErrorKind::MaskedValue => MASKED_VALUE,
             ErrorKind::Other => OTHER,
         };
         ExecutionError::function_error(function, self.message)
@@ -64,7 +72,8 @@ impl From<&Unavailable> for EvaluationError {
     fn from(value: &Unavailable) -> Self {
         let kind = match value.obstacle {
             Obstacle::Unknown => ErrorKind::UnknownValue,
-            Obstacle::Masked | Obstacle::Absent => ErrorKind::Other,
+            Obstacle::Masked => ErrorKind::MaskedValue,
+            Obstacle::Absent => ErrorKind::Other,
         };
         Self {
             kind,

@@ -4,7 +4,7 @@ use ashlar_api::{ChangeSelector, PolicyRule, RuleEffect, RuleResult, escape_pros
 use ashlar_status::released_text::rule_result::{reports_masked_value, reports_unknown_value};
 use serde_json::Value as Json;
 
-use super::Rules;
+use super::{Rules, findings::RuleFindings};
 use crate::{
     document::{Change, Document},
     expression::{ErrorKind, EvaluationError, Evaluator},
@@ -20,8 +20,7 @@ enum RuleOutcome {
     Passed,
     /// Holds the addresses of the matching changes, if the rule selects changes.
     Matched(Vec<String>),
-    /// Holds the cause.
-    Inconclusive(String),
+    Inconclusive(EvaluationError),
 }
 
 impl Rules {
@@ -50,11 +49,16 @@ impl Rules {
         namespace: &str,
         name: &str,
     ) -> (Vec<RuleResult>, Vec<String>) {
+        let findings = self.findings(plan, namespace, name);
+        (findings.results, findings.required_checks)
+    }
+
+    /// Like [`Self::evaluate_with_checks`], and also reports which values the inconclusive rules lack.
+    pub fn findings(&self, plan: &Json, namespace: &str, name: &str) -> RuleFindings {
         let document = Document::new(plan, namespace, name);
         let cost_limit = BASE_COST + COST_PER_PLAN_VALUE * document.size();
 
-        let mut results = Vec::new();
-        let mut required_checks = Vec::new();
+        let mut findings = RuleFindings::default();
         for (policy, rule) in &self.policy_rules {
             let outcome = match &rule.changes {
                 None => evaluate_for_plan(rule, &document, cost_limit),
@@ -63,21 +67,27 @@ impl Rules {
             match outcome {
                 RuleOutcome::Passed => {}
                 RuleOutcome::Matched(_) if rule.check.is_some() => {
-                    required_checks.push(format!("{policy}/{}", rule.name))
+                    findings.required_checks.push(format!("{policy}/{}", rule.name));
                 }
-                RuleOutcome::Matched(addresses) => results.push(matched_result(policy, rule, &addresses)),
-                RuleOutcome::Inconclusive(cause) => results.push(inconclusive_result(policy, rule, &cause)),
+                RuleOutcome::Matched(addresses) => {
+                    findings.add(matched_result(policy, rule, &addresses), None)
+                }
+                RuleOutcome::Inconclusive(error) => {
+                    findings.add(
+                        inconclusive_result(policy, rule, &error.message),
+                        Some(error.kind),
+                    );
+                }
             }
         }
 
-        results.extend(self.evaluate_auto_when(&document, cost_limit));
-        (results, required_checks)
+        self.evaluate_auto_when(&document, cost_limit, &mut findings);
+        findings
     }
 
-    /// Returns a result for each expression that is not true. They share one cost limit, because a tenant controls them.
-    fn evaluate_auto_when(&self, document: &Document, cost_limit: u64) -> Vec<RuleResult> {
+    /// Adds a result for each expression that is not true. They share one cost limit, because a tenant controls them.
+    fn evaluate_auto_when(&self, document: &Document, cost_limit: u64, findings: &mut RuleFindings) {
         let evaluator = Evaluator::new(cost_limit);
-        let mut results = Vec::new();
         for (index, text) in self.auto_when.iter().enumerate() {
             let rule = format!("autoWhen[{index}]");
             let outcome = evaluate_once(&Source::of_auto_when(text), &evaluator, document);
@@ -87,24 +97,28 @@ impl Rules {
                 Err(cause) => format!("{rule} is inconclusive: {cause}."),
             };
 
-            results.push(RuleResult {
+            let result = RuleResult {
                 policy: None,
                 rule,
                 effect: RuleEffect::RequireApproval,
                 inconclusive: outcome.is_err(),
                 message: bounded(&message),
-            });
+            };
+            findings.add(result, outcome.err().map(|error| error.kind));
         }
-        results
     }
 }
 
 /// Whether the result is inconclusive because the expression needs a masked value.
+///
+/// This reads the message, which is all that a stored result has. After an evaluation, use [`Rules::findings`].
 pub fn needs_masked_value(result: &RuleResult) -> bool {
     reports_masked_value(result)
 }
 
 /// Whether the result is inconclusive only because the expression needs unknown values.
+///
+/// This reads the message, which is all that a stored result has. After an evaluation, use [`Rules::findings`].
 pub fn needs_unknown_value(result: &RuleResult) -> bool {
     reports_unknown_value(result)
 }
@@ -123,7 +137,7 @@ fn evaluate_for_plan(rule: &PolicyRule, document: &Document, cost_limit: u64) ->
     match evaluate_once(&Source::of_rule(rule), &Evaluator::new(cost_limit), document) {
         Ok(false) => RuleOutcome::Passed,
         Ok(true) => RuleOutcome::Matched(Vec::new()),
-        Err(error) => RuleOutcome::Inconclusive(error.message),
+        Err(error) => RuleOutcome::Inconclusive(error),
     }
 }
 
@@ -145,7 +159,7 @@ fn evaluate_for_changes(
     }
     let expression = match Source::of_rule(rule).compile() {
         Ok(expression) => expression,
-        Err(error) => return RuleOutcome::Inconclusive(error),
+        Err(error) => return RuleOutcome::Inconclusive(error.into()),
     };
 
     let evaluator = Evaluator::new(cost_limit);
@@ -170,7 +184,10 @@ fn evaluate_for_changes(
         return RuleOutcome::Matched(matches);
     }
     match failure {
-        Some((change, error)) => RuleOutcome::Inconclusive(format!("for {:.200}, {error}", change.address)),
+        Some((change, error)) => RuleOutcome::Inconclusive(EvaluationError {
+            message: format!("for {:.200}, {error}", change.address),
+            ..error
+        }),
         None => RuleOutcome::Passed,
     }
 }

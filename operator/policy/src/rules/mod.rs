@@ -4,6 +4,7 @@
 //! `lint` finds the mistakes that do not depend on a plan.
 
 pub(crate) mod evaluate;
+pub(crate) mod findings;
 pub(crate) mod lint;
 #[cfg(test)]
 mod tests;

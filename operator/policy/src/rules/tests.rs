@@ -39,7 +39,12 @@ fn policy(mut rule: Json) -> PlanPolicySpec {
 
 #[track_caller]
 fn check(rule: Json, expected: &str) {
-    let results = Rules::new([("p", &policy(rule))], &Approval::default()).evaluate(&plan(), "team", "app");
+    let rules = Rules::new([("p", &policy(rule))], &Approval::default());
+    let results = rules.evaluate(&plan(), "team", "app");
+    assert_eq!(
+        rules.findings(&plan(), "team", "app").needs_masked_value,
+        expected.contains("is masked")
+    );
     assert_eq!(
         results.iter().map(|result| &*result.message).collect::<String>(),
         expected
@@ -117,9 +122,15 @@ fn an_unknown_value_is_reported_only_without_another_error() {
         ),
     ] {
         let spec = policy(json!({"changes": {"types": ["aws_rule"]}, "expression": expression}));
-        let results = Rules::new([("p", &spec)], &Approval::default()).evaluate(&plan(), "team", "app");
-        assert!(results[0].inconclusive);
-        assert_eq!(needs_unknown_value(&results[0]), is_unknown, "{expression}");
+        let findings = Rules::new([("p", &spec)], &Approval::default()).findings(&plan(), "team", "app");
+        let result = &findings.results[0];
+        assert!(result.inconclusive);
+        assert_eq!(
+            findings.awaiting_values.contains(result),
+            is_unknown,
+            "{expression}"
+        );
+        assert_eq!(needs_unknown_value(result), is_unknown, "{expression}");
     }
 }
 

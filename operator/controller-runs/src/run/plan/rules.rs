@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use ashlar_api::{ChangeCause, Reason, RequiredChecks, RuleEffect, RuleResult, RulesStatus, escape_line};
 use ashlar_controller_model::{gate::rules_mac, reporting::message::truncate, run::result::RunError};
 use ashlar_diag::Diag;
-use ashlar_policy::Rules;
+use ashlar_policy::{RuleSet, Rules};
 use serde_json::Value as Json;
 
 use super::{
@@ -24,6 +24,8 @@ use crate::run::{context::session::RunSession, stored::exports};
 pub(super) struct Evaluation {
     results: Vec<RuleResult>,
     checks: Option<PendingChecks>,
+    /// The rules that are inconclusive only because they need unknown values.
+    pub(super) awaiting_values: RuleSet,
 }
 
 /// The checks that a plan requires, before their input is stored.
@@ -63,19 +65,23 @@ impl Evaluation {
         export: impl FnOnce() -> Result<Export, String>,
     ) -> Self {
         let workspace = &session.workspace;
-        let (results, required) = rules.evaluate_with_checks(&json, &workspace.namespace, &workspace.name);
+        let findings = rules.findings(&json, &workspace.namespace, &workspace.name);
         // Free the document before the export, which is as large.
         drop(json);
 
-        let checks = if required.is_empty() {
+        let checks = if findings.required_checks.is_empty() {
             None
         } else {
             Some(PendingChecks {
-                required,
+                required: findings.required_checks,
                 export: export(),
             })
         };
-        Self { results, checks }
+        Self {
+            results: findings.results,
+            checks,
+            awaiting_values: findings.awaiting_values,
+        }
     }
 
     /// Stores the export in place of earlier ones, and returns the value of `status.plan.rules`.

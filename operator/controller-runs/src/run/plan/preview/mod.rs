@@ -22,6 +22,7 @@ use ashlar_controller_model::{
     settings::{binding, destinations::Destinations, inputs::RunInputs},
 };
 use ashlar_diag::{Diags, Sources};
+use ashlar_policy::RuleSet;
 use ashlar_store::{
     Recovered,
     kube::{Slot, lock_holder, peek},
@@ -94,7 +95,9 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     let (digest, notices) = Box::pin(identify(session, params, &stored, &explained.created)).await?;
     contents.notices = explained.created.redactor.warnings(&notices, &Sources::new());
     let status = if params.unknown_variables().is_empty() {
-        report(session, params, &stored, explained, digest, notices).await?
+        report(session, params, &stored, explained, digest, notices)
+            .await?
+            .status
     } else {
         // `report` consumes the plan, so first take what a provisional preview needs from it.
         let destructions = provisional::add_deferred_destructions(plan, &mut contents.changes);
@@ -104,9 +107,21 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
             .map(|deferred| deferred.change.address.to_string())
             .collect();
         let causes = explained.causes.clone();
-        let mut status = report(session, params, &stored, explained, digest, notices).await?;
+        let Reported {
+            mut status,
+            awaiting_values,
+        } = report(session, params, &stored, explained, digest, notices).await?;
         status.summary.deletes += destructions;
-        provisional::revise_rules(session, params, planned, &causes, &deferred, &mut status).await;
+        provisional::revise_rules(
+            session,
+            params,
+            planned,
+            &causes,
+            &deferred,
+            &awaiting_values,
+            &mut status,
+        )
+        .await;
         status
     };
     Ok(Outcome::Planned {
@@ -168,6 +183,12 @@ async fn identify(
     Ok((digest(Some(evaluated)), warnings))
 }
 
+struct Reported {
+    status: PlanStatus,
+    /// The rules that are inconclusive only because they need unknown values.
+    awaiting_values: RuleSet,
+}
+
 /// Evaluates the rules and publishes the diff.
 async fn report(
     session: &RunSession,
@@ -176,7 +197,7 @@ async fn report(
     explained: Explained,
     digest: String,
     notices: Diags,
-) -> Result<PlanStatus, RunError> {
+) -> Result<Reported, RunError> {
     let params = &preview.plan;
     let bound = &preview.bound;
     let keys = &session.env.keys;
@@ -205,7 +226,10 @@ async fn report(
 
     if status.standing != Standing::Pending {
         prune_exports(session, &params.rules, &status.digest).await;
-        return Ok(status);
+        return Ok(Reported {
+            status,
+            awaiting_values: RuleSet::default(),
+        });
     }
     status.basis.references = Some(binding::references(bound, keys));
     status.drift = explained.drift;
@@ -225,8 +249,12 @@ async fn report(
     }
 
     let evaluation = Evaluation::of_plan(session, &params.rules, &mut created, &explained.causes);
+    let awaiting_values = evaluation.awaiting_values.clone();
     status.rules = evaluation.record(session, &params.rules, &status.digest).await?;
     let rendered = review::render(created, &explained.causes);
     publish::submit(session, &mut status, &review, rendered).await;
-    Ok(status)
+    Ok(Reported {
+        status,
+        awaiting_values,
+    })
 }

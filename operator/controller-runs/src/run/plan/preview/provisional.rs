@@ -18,7 +18,7 @@ use ashlar_controller_model::{
     states::state::api_int,
 };
 use ashlar_plan::Plan;
-use ashlar_policy::{Rules, needs_unknown_value};
+use ashlar_policy::{RuleSet, Rules};
 use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use ashlar_value::Dialect;
 
@@ -84,8 +84,10 @@ pub(super) async fn revise_rules(
     stored: &Recovered,
     causes: &BTreeMap<String, ChangeCause>,
     deferred: &[String],
+    awaiting_values: &RuleSet,
     status: &mut PlanStatus,
 ) {
+    let is_undecided = |result: &RuleResult| is_undecided(result, awaiting_values);
     let defers = status.summary.deferred > 0;
     let Some(mut rules) = status
         .rules
@@ -108,7 +110,7 @@ pub(super) async fn revise_rules(
         )
     };
 
-    revise(&mut rules.results, current, defers);
+    revise(&mut rules.results, awaiting_values, current, defers);
     if let Some(warning) = warn_unchecked(&params.plan.rules, unchecked, deferred, cause) {
         // The comment on a pull request lists only the first results, so the warning goes first.
         rules.results.insert(0, warning);
@@ -157,8 +159,9 @@ fn warn_unchecked(
     })
 }
 
-fn is_undecided(result: &RuleResult) -> bool {
-    result.effect == RuleEffect::Deny && needs_unknown_value(result)
+/// Whether the result is that of a `Deny` rule which only lacks unknown values.
+fn is_undecided(result: &RuleResult, awaiting_values: &RuleSet) -> bool {
+    result.effect == RuleEffect::Deny && awaiting_values.contains(result)
 }
 
 /// Plans with the current values of the unknown variables, and evaluates the rules. Returns their results and the names
@@ -209,9 +212,17 @@ async fn results_with_current_values(
 /// Corrects `results` with `current`, the results of [`results_with_current_values`].
 ///
 /// `defers` is set if the preview has deferred changes.
-fn revise(results: &mut Vec<RuleResult>, current: Option<Vec<RuleResult>>, defers: bool) {
+fn revise(
+    results: &mut Vec<RuleResult>,
+    awaiting_values: &RuleSet,
+    current: Option<Vec<RuleResult>>,
+    defers: bool,
+) {
     let Some(current) = current else {
-        for result in results.iter_mut().filter(|result| is_undecided(result)) {
+        for result in results
+            .iter_mut()
+            .filter(|result| is_undecided(result, awaiting_values))
+        {
             result.message += " It denies the preview, because a plan with the current outputs failed.";
         }
         return;
@@ -219,7 +230,10 @@ fn revise(results: &mut Vec<RuleResult>, current: Option<Vec<RuleResult>>, defer
     let is_same = |one: &RuleResult, other: &RuleResult| one.policy == other.policy && one.rule == other.rule;
 
     // A rule that only lacks the unknown variables does not deny the preview.
-    for result in results.iter_mut().filter(|result| is_undecided(result)) {
+    for result in results
+        .iter_mut()
+        .filter(|result| is_undecided(result, awaiting_values))
+    {
         let needs_other_values = current
             .iter()
             .any(|other| other.inconclusive && is_same(result, other));
@@ -249,13 +263,14 @@ fn revise(results: &mut Vec<RuleResult>, current: Option<Vec<RuleResult>>, defer
 mod tests {
     use ashlar_api::{Approval, PlanPolicySpec};
     use ashlar_plan::{Action, Change, DeferredChange, DeferredReason, Options};
+    use ashlar_policy::RuleFindings;
     use ashlar_state::State;
     use serde_json::{Value, json};
 
     use super::*;
     use crate::run::plan::explain::{drift::tests::plan_without_changes, known_drift::tests::update};
 
-    fn evaluate(changes: &[&Value]) -> Vec<RuleResult> {
+    fn evaluate(changes: &[&Value]) -> RuleFindings {
         let rule =
             json!({"name": "ssh", "effect": "Deny", "changes": {}, "expression": "change.after.port == 22"});
         let policy: PlanPolicySpec = serde_json::from_value(json!({"rules": [rule]})).unwrap();
@@ -263,7 +278,7 @@ mod tests {
             .iter()
             .map(|change| json!({"address": "a.b", "change": change}));
         let plan = json!({"resource_changes": Vec::from_iter(resources)});
-        Rules::new([("p", &policy)], &Approval::default()).evaluate(&plan, "team", "app")
+        Rules::new([("p", &policy)], &Approval::default()).findings(&plan, "team", "app")
     }
 
     #[test]
@@ -288,9 +303,10 @@ mod tests {
             (vec![], Some(vec![&ssh]), true, Some(Deny)),
             (vec![], Some(vec![&https]), true, None),
         ] {
-            let mut results = evaluate(&provisional);
-            revise(&mut results, current.as_deref().map(evaluate), defers);
-            let effects = Vec::from_iter(results.iter().map(|result| result.effect));
+            let mut found = evaluate(&provisional);
+            let second_plan = current.as_deref().map(|changes| evaluate(changes).results);
+            revise(&mut found.results, &found.awaiting_values, second_plan, defers);
+            let effects = Vec::from_iter(found.results.iter().map(|result| result.effect));
             assert_eq!(effects, expected.as_slice(), "{provisional:?} {current:?}");
         }
     }
