@@ -3,6 +3,10 @@
 //! This differs from `authorship`, which lists everyone who may be an author, so that none of them can approve. An
 //! attribution is shown to users, and must not name the wrong one. So this module counts only edits that it has seen,
 //! and omits an author in case of doubt.
+//!
+//! The admission policy writes the last editor of the spec to an annotation. At each new generation, `track` hashes the
+//! fields that affect a plan, and adds that editor to `status.edits.pending` if the hash has changed. A plan that
+//! starts is attributed to the pending edits (`of_request`), and a complete apply removes them (`note_applied`).
 
 use ashlar_api::{
     Attribution, Commit, EditsStatus, PlanKind, PlanStatus, SourceStatus, SpecEdit, Standing, Workspace,
@@ -96,9 +100,12 @@ fn record_edit(
     } = hashes(&workspace.spec, keys);
     let is_single_edit = generation == seen_generation + 1;
     let changes_plan = match &status.edits {
-        // The annotation names only the last of several editors, who may have changed only other fields.
+        // After several edits, the annotation names only the last editor. That user is known to have changed the plan
+        // fields only if no other field has changed.
         Some(old) => old.plan_hash != plan_hash && (is_single_edit || old.other_hash == other_hash),
+        // The Workspace is new, so its creator wrote the whole spec.
         None if seen_generation == 0 => is_single_edit,
+        // There are no earlier hashes, so a changed input digest must show that the edit affects the plan.
         None => is_single_edit && !authorship.incomplete && has_other_inputs(workspace, inputs),
     };
 

@@ -1,7 +1,11 @@
 //! Decides whether an apply counts for the hold of a rejected preview. Pure.
 //!
+//! When a user rejects the preview of a pull request, its changes are *held*: they need approval in every later plan.
 //! Applying a change normally ends its hold. But a plan from before the merge can make a different change to the same
 //! object, while the rejected change is still to come. So only an apply that follows the merge counts.
+//!
+//! `workspace::read` builds a `MergeProgress` from the PullRequests, and `workspace::observe::holds` consults it before
+//! it shrinks a hold.
 
 use std::collections::BTreeMap;
 

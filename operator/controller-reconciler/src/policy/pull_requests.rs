@@ -3,6 +3,10 @@
 //! They count only for a plan with the digest of the preview, and only if a PullRequest status with a valid
 //! MAC reports the merge. No weaker comparison is used. They *lapse* when the merge is reverted, or the
 //! Workspace has finished acting on it.
+//!
+//! An *approval* is a PlanApproval, whose type is `Review`. A *review* on the Git host has the type `HostReview`. A
+//! PullRequest's status has an *entry* for each Workspace, with the plans of its previews and the outcome of the merge.
+//! `workspace::read::pull_requests` reads these objects into a `MergedRequests`.
 
 use std::collections::BTreeMap;
 

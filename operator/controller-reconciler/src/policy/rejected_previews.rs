@@ -1,5 +1,9 @@
-//! Interprets the decisions on previews that begin and end holds, whether or not the pull request is merged.
-//! Pure.
+//! Finds the changes that each PlanApproval on a preview rejects or approves, whether or not the pull request is
+//! merged. Pure.
+//!
+//! A PlanApproval, here called a `Review`, names only a digest. Its changes come from the PullRequest's status, which
+//! has an *entry* for each Workspace with the plans of its previews. `workspace::observe::holds` uses the result to
+//! *hold* the rejected changes, so that they need approval in every later plan, and to end those holds.
 
 use std::collections::BTreeMap;
 

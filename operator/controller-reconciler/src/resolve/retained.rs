@@ -1,4 +1,7 @@
 //! A copy of the objects that a Workspace references, with which it can be destroyed after they are deleted. Pure.
+//!
+//! `workspace::act::retained` stores the copy in each reconcile. When the Workspace is deleted,
+//! `workspace::read::inputs` calls `fill`, which puts the copies in place of the objects and keys that are gone.
 
 use std::collections::BTreeMap;
 
@@ -97,7 +100,8 @@ impl RetainedInputs {
     /// Fills in the inputs that are now missing from an earlier copy.
     pub(crate) fn or(self, earlier: Self) -> Self {
         let merged = self.clone().merge(earlier.clone());
-        // Never mix data that different accounts have read. Keep the earlier copy unchanged if it has more data.
+        // A copy names one ServiceAccount, so it must not mix data that different accounts have read. After a change of
+        // account, the new copy is used only if the earlier one adds nothing to it.
         if self.account == earlier.account || merged == self {
             merged
         } else {

@@ -76,8 +76,11 @@ impl Schedule {
         Self { phase, ..self }
     }
 
-    /// The time until the next check: at most the interval, which is shortened by up to a tenth unless checks
-    /// are aligned.
+    /// The time until the next drift check, which is at most the interval.
+    ///
+    /// Ordinarily, jitter shortens the interval by up to a tenth. An aligned check is instead due at the next time that
+    /// matches the phase. For example, with an interval of 600 s and a phase of 100, checks are due at the Unix times
+    /// 100, 700, 1300 and so on.
     pub(super) fn until_check(self, now: Timestamp) -> Duration {
         let Some(phase) = self.phase else {
             return self.interval.mul_f64(1.0 - MAX_JITTER * self.jitter);
@@ -88,7 +91,8 @@ impl Schedule {
         let since_last_check = (position + period - phase % period) % period;
         let mut seconds = period - since_last_check;
 
-        // Directly after an apply, an eventually consistent API could report drift.
+        // This can be called directly after an apply, when an eventually consistent API could report drift. So a check
+        // that would follow very soon is delayed by half an interval.
         if seconds < period / 10 {
             seconds += period / 2;
         }

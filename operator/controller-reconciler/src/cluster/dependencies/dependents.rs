@@ -399,6 +399,8 @@ fn is_deadlock(own: &Node, dependent: &Node, namespaces: &Namespaces) -> Result<
 
     while let Some(used) = pending.pop() {
         for (node, _) in users(used, namespaces)? {
+            // Follow only the Workspaces that are being destroyed too. If `dependent` has applied its reference to
+            // `own`, follow only applied references: a cycle with an unapplied one is broken at that reference instead.
             if !node.is_destroyed || (is_applied && !node.has_applied(used)) {
                 continue;
             }

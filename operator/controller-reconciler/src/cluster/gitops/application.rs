@@ -1,4 +1,11 @@
 //! The few fields of an Argo CD Application that the operator uses. Pure.
+//!
+//! Argo CD *compares* an Application when it renders the manifests and lists their objects in `status.resources`. A
+//! *sync* applies those manifests, and *prunes* the objects that they no longer contain. It reports in
+//! `status.operationState`. Either part of the status can be the newer one, so an `Entry` combines what both say about
+//! one object.
+//!
+//! `argo` uses the result to find out why a Workspace was deleted, and `sync_wait` to find out what a sync waits for.
 
 use std::collections::BTreeSet;
 

@@ -4,6 +4,11 @@
 //!
 //! A *peer* is another Application with the same source, which may have received the manifest in the commit that
 //! removed it.
+//!
+//! The result is a *finding*, which `intent` combines with those of the other tools. Its *evidence* is a sign that the
+//! deletion is a rename or a move, and not a removal. An Application *desires* the Workspaces in its manifests, and
+//! *compares* when it renders those manifests and updates its status. See the [parent module](super) for the whole
+//! procedure.
 
 use ashlar_api::Workspace;
 use kube::Client;

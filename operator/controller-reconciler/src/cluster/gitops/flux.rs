@@ -2,6 +2,11 @@
 //!
 //! The Workspace's *own* Kustomization is the one that its labels name. A *peer* is another one that may have received the
 //! manifest in the commit that removed it.
+//!
+//! The result is a *finding*, which `intent` combines with those of the other tools; see the [parent module](super). It
+//! has *evidence* that the deletion is a rename or a move if a Kustomization's inventory lists the Workspace, if a peer
+//! has failed and so may hide that it has the manifest, or if a Kustomization has applied the terminating namespace
+//! again. A peer that has yet to apply the commit is *behind*, and the destroy waits for it.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,9 @@
 //! Finds what the newest revision of a Helm release shows about a deleted Workspace.
 //!
 //! A release contains its values and Secrets, so neither it nor an error of its decoders is reported.
+//!
+//! The result is a *finding*, which `intent` combines with those of the other tools; see the [parent module](super). If
+//! the release's manifest still lists the Workspace, that is *evidence* that its resources are still wanted.
 
 use std::{collections::BTreeMap, io::Read};
 

@@ -1,4 +1,9 @@
 //! Finds a Workspace that looks like the successor of a deleted one, but has another state and so creates the resources again.
+//!
+//! A *successor* is the Workspace that continues with the state after a rename or a move. If a user gets its state
+//! wrong, the deleted Workspace destroys the resources while the new one creates duplicates. So such a lookalike counts
+//! as *evidence* against the destroy, which then needs approval. The [parent module](super) calls `find` if the GitOps
+//! tools themselves show no evidence.
 
 use ashlar_api::Workspace;
 use ashlar_controller_model::{

@@ -1,4 +1,8 @@
-//! Names the way out if a Workspace and an Argo CD sync wait for each other. Pure.
+//! Advises the user if a Workspace and an Argo CD sync wait for each other. Pure.
+//!
+//! A sync applies its manifests in *waves*, and waits until each wave is healthy before it starts the next. If a
+//! Workspace needs a Secret from a later wave, for example, neither can continue. The reconciler asks this module after
+//! each decision to wait, and appends the advice to the Workspace's status.
 //!
 //! Flux and Helm apply all manifests before they wait for any, so they cause no such wait.
 

@@ -1,4 +1,7 @@
-//! A summary of each object that one watch has reported. Pure.
+//! A *mirror* holds a summary of each object that one watch has reported. Pure.
+//!
+//! `watches` passes each event to a mirror, and `view` derives the annotations of namespaces from the mirrors. A
+//! summary has only what those annotations depend on, so most events change nothing and cause no work.
 
 use std::collections::BTreeMap;
 

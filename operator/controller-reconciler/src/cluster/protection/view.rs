@@ -2,6 +2,9 @@
 //!
 //! A *scope* is a watched namespace, or the whole cluster. A Workspace is *released* when the reconciler announces that it is
 //! about to remove the finalizer. It then counts as gone, although the watch still reports it.
+//!
+//! `watches` writes to the `View`, and schedules the namespaces that a change affects. The [parent module](super),
+//! which describes the annotations, calls `View::update` for each namespace that is due and writes the result.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,6 +1,10 @@
 //! Maps each referenced object to the Workspaces that must be reconciled when it changes.
 //!
 //! Missing objects are indexed too, so that creating one resumes the Workspaces that wait for it.
+//!
+//! A reconcile finds some references, such as indirect dependencies, only while it reads. If such an object changes
+//! after the read and before it is indexed, its event finds no Workspace. The index therefore remembers the recent
+//! changes, and the reconcile ends by asking `has_changes_since` whether it has missed one.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -2,6 +2,12 @@
 //!
 //! Such a Workspace starts with an empty state, and would create its resources a second time. This module only collects
 //! the evidence for the run request. The run decides whether the evidence stops the plan.
+//!
+//! There are three kinds of evidence, which `find` tries in this order:
+//!
+//! - Another state Secret in the namespace is for the Workspace's name.
+//! - A state that no Workspace manages has the same *origin*: its spec would create the same objects.
+//! - The Workspace has the annotation [`HAS_STATE`], which the operator sets once a state has real objects.
 
 use ashlar_api::{DeletionPolicy, HAS_STATE, Reason};
 use ashlar_controller_model::{

@@ -40,6 +40,8 @@ pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Insta
     let state = observed.observation.source.as_ref()?;
 
     context.memos.with(&observed.reference.uid, |memo| {
+        // Only a routine fetch may share a lookup. A reconcile request, the retry after an error and the check for a
+        // revert before an apply each need a new answer, which `Lookups::start` gives them if `interval` is `None`.
         let is_routine = !state.requested
             && state.error.is_none()
             && matches!(memo.recheck, Recheck::NotNeeded | Recheck::Due);

@@ -28,8 +28,9 @@ pub(crate) async fn update(context: &Context, observed: &Observed) {
         return;
     }
 
-    // Until the state is encrypted again, it may still need the keys that have left the spec.
     let needs_reencryption = observation.state.needs_reencryption;
+    // The copy has the keys of the spec. Until the state is encrypted again, it also retains its earlier keys, which
+    // the state may still need. A state that is unencrypted and stays so needs no copy.
     let wanted = match copy {
         Some(copy) if needs_reencryption => Some(current.clone().with_retired(copy)),
         _ if needs_reencryption || current.active.is_some() => Some(current.clone()),

@@ -1,4 +1,8 @@
-//! Stores what a destroy needs until the Workspace's finalizer is removed: its referenced objects and its last applied plan.
+//! Stores what a destroy needs, until the Workspace's finalizer is removed.
+//!
+//! A Workspace is often deleted together with the Secrets and ConfigMaps that it references. Each reconcile therefore
+//! stores an encrypted copy of them; see `resolve::retained`. It also keeps the garbage collector from deleting the
+//! last applied plan, from which a destroy is planned if the source is gone.
 
 use ashlar_api::DeletionPolicy;
 use ashlar_controller_model::{

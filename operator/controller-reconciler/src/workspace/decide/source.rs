@@ -41,8 +41,8 @@ pub(super) fn precedes(
             || (is_about_to_apply && needs_recheck(observed));
     }
 
-    // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds
-    // `prevent_destroy`.
+    // A destroy that can take its next step does not wait for a fetch. One that is waiting anyway still polls, so that
+    // it notices a commit that adds `prevent_destroy`.
     let advances_destroy = match next {
         Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
         Decision::Apply { .. } => true,
@@ -52,6 +52,8 @@ pub(super) fn precedes(
     if is_waiting && may_repair_destroy(observed) {
         return is_source_due(observed, FetchFor::Polls);
     }
+    // During a deletion, `is_fetch_due` is true only if there are no files to plan from, so even a destroy that is not
+    // waiting must fetch first.
     (is_waiting || observed.deleting) && is_fetch_due(observed, FetchFor::Polls)
 }
 

@@ -1,4 +1,9 @@
-//! The next step of a Workspace's task, as if nothing were in the way.
+//! Finds the next step of a Workspace, as if nothing were in the way. `decide` then tests that step against the
+//! obstacles.
+//!
+//! The step follows from the *task*, the Workspace's most urgent work; see `observation::task`. The ordinary task is to
+//! *converge*: to create a plan, and to apply it. The task of a deleted Workspace with nothing to destroy is the
+//! *release* of its state. A finalize run then leaves the state for another Workspace, or deletes it if it is empty.
 
 use ashlar_api::{Mode, PlanKind, Standing};
 use ashlar_controller_model::run::request::Cause;
@@ -29,8 +34,9 @@ pub(super) fn next(observed: &Observation) -> Decision {
 fn release(observed: &Observation) -> Decision {
     let is_read_only = observed.mode == Mode::PlanOnly && !observed.state.lineage.is_empty();
 
-    // Holds, a handover and a suspension must be stored with the state even if the inputs are unreadable. Each part of
-    // `has_unstored_record` implies that the state itself is readable and owned, so a finalize run can write it.
+    // The state's next Workspace must inherit holds, a handover and a suspension, so a finalize run stores them with
+    // the state. It does so even if the observation is not reliable. Each part of `has_unstored_record` implies that
+    // the state is readable and owned, so in that case only something else, such as an input, was unreadable.
     let has_unstored_release = observed.must_record_release()
         && observed.state.is_own()
         && observed.conflict.is_none()

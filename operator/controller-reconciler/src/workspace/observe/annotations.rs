@@ -1,4 +1,11 @@
-//! Finds the annotations that ask for a run. Pure.
+//! Finds out whether a user has requested a reconcile. Pure.
+//!
+//! A user requests one by giving an annotation a new value, usually the current time. Ashlar and Flux each have such an
+//! annotation, and both count. The run that handles a request copies both values to the status: the handled one to
+//! `lastHandledReconcileAt`, and the other to `otherHandledReconcileAt`. A value is *new* if it is in neither field.
+//!
+//! For example, if the status has `t1` as handled, and the annotations are `t1` and `t2`, then `t2` is a new request.
+//! Its run records `t2` as handled, and `t1` as the other value.
 
 use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Workspace, WorkspaceStatus};
 use ashlar_controller_model::run::request::HandledAnnotations;

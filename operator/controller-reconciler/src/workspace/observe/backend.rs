@@ -1,7 +1,11 @@
-//! Observes a Workspace whose state is, or may be, in the module's backend or in a replica.
+//! Adjusts the draft status of a Workspace whose state is, or recently was, outside the cluster. Pure.
 //!
-//! In a *trial*, a Workspace without a state of its own plans against the state in that backend, and applies
-//! nothing.
+//! A configuration that is migrated from Terraform has its state in a *backend*, such as S3. In a *trial*, a Workspace
+//! without a state of its own plans against the state in that backend, and applies nothing. A `Cutover` Operation then
+//! copies the state into the cluster. A `Recover` Operation does the same from the state's *replica*, a copy that the
+//! operator writes to an external backend.
+//!
+//! The stages of `observe` call each function here separately.
 
 use ashlar_api::{PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::run::request::RunSettings;

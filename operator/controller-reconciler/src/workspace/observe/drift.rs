@@ -1,7 +1,13 @@
-//! When drift is checked, and when its correction is withheld. Pure.
+//! Decides when drift is checked, and whether a plan may revert it without approval. Pure.
 //!
-//! A plan can have both drift and edits. To tell them apart, `status.syncedInputs` and `status.syncedEdits`
-//! record the inputs with which the Workspace was last in sync.
+//! With `spec.driftDetection.mode: Report`, a plan that only reverts drift is not applied automatically, but a user's
+//! edit still is. A plan can have both, so this module must know whether a user has edited anything. Two fields record
+//! the inputs with which the Workspace was last in sync:
+//!
+//! - `status.syncedInputs` has the input digest, which also changes with credentials and the outputs of dependencies.
+//! - `status.syncedEdits` has a digest of only the inputs that users edit.
+//!
+//! A user has edited something only if both digests have changed.
 
 use ashlar_api::{DriftMode, DriftStatus, PlanKind, PlanStatus, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{

@@ -1,4 +1,10 @@
 //! Predicts whether a Workspace would wait for its dependencies after a merge.
+//!
+//! `forecast` uses this for the preview of a pull request. A Workspace would wait in two cases:
+//!
+//! - A dependency is already missing or not ready.
+//! - A *peer*, a dependency with the same source, would not apply the merge automatically. The Workspace applies a
+//!   commit only after its peers have.
 
 use ashlar_api::{PreviewPhase, Workspace, WorkspacePreview};
 use kube::ResourceExt;

@@ -1,6 +1,16 @@
-//! Decides when to ask the GitOps tools that track a Workspace, and what to ask them.
+//! Decides when to ask Argo CD, Flux and Helm about a Workspace, and what to ask them. [`crate::cluster::gitops`] makes
+//! the requests.
 //!
-//! [`crate::cluster::gitops`] asks them, and defines *tracker*, *intent* and *evidence*.
+//! A tool also deletes a Workspace in order to rename or move it, and its resources must then be kept for the
+//! *successor*, the Workspace that continues with its state. The tool's *intent* says whether there is *evidence* of
+//! such a change. The *owner* is the Application, Kustomization or release that manages the Workspace, and a *prune* is
+//! a deletion by it.
+//!
+//! | Function | Question | Asked |
+//! |---|---|---|
+//! | `complete` | What is the intent, or could the operator read it after a deletion? | For each snapshot |
+//! | `expects_successor` | Must the outputs be kept for a successor? | At the end of a deletion |
+//! | `read_sync_wait` | Do the Workspace and a sync wait for each other? | After a decision to wait |
 
 use std::collections::BTreeSet;
 

@@ -2,6 +2,12 @@
 //!
 //! The Git host is asked only about a pending plan: if it relies on a pull request's approval or reviews, or has deletions
 //! that no preview showed.
+//!
+//! A PlanApproval that was given for a preview counts for the Workspace's own plan only if the pull request is merged
+//! and was not reverted. Otherwise `read` *disqualifies* it, which records why it does not count.
+//!
+//! Deletions without a preview can come from a *foreign merge*. A pull request keeps its successful commit status when
+//! its target branch is changed, and can then be merged without a preview for the new target.
 
 use std::collections::BTreeMap;
 

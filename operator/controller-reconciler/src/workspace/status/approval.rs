@@ -1,4 +1,8 @@
-//! Derives `status.approval`.
+//! Derives `status.approval`, which shows whether the latest plan needs approval, and who has approved or rejected it.
+//!
+//! `describe` calls `after` with each decision. Many decisions say nothing about the plan, such as a fetch or a drift
+//! check, and the field then keeps its value. A plan is *at the gate* if its apply is the next step, whether or not an
+//! obstacle stops that apply.
 
 use ashlar_api::{ApprovalState, ApprovalStatus, Reason, RunApproval, Standing, WorkspaceStatus};
 use ashlar_controller_model::run::request::{Cause, RunKind};

@@ -1,6 +1,10 @@
-//! Reports an older CRD that drops status fields as a failure. Otherwise, planning would repeat in a tight loop.
+//! Detects an installed Workspace CRD that is older than the operator, and reports it as a failure.
 //!
-//! The condition `OutdatedCRD` marks that failure, because a condition is the only new fact that every older CRD stores.
+//! The API server silently drops the status fields that its CRD lacks. Without the results of its rules, for example,
+//! every new plan would look outdated, and planning would repeat in a tight loop. So `status::write` compares the
+//! stored status with the one that it sent, and records a failure with the longest backoff if fields are missing.
+//!
+//! The condition `OutdatedCRD` marks that failure. A new field could not, because an older CRD would drop it too.
 
 use ashlar_api::{FailureStatus, Reason, Workspace, WorkspaceStatus};
 use ashlar_controller_model::reporting::time::status_time_after;

@@ -1,6 +1,12 @@
 //! Decides which stored responses are current. It performs no I/O.
 //!
 //! Events and responses arrive in any order. They are ordered by resource version, which increases within one resource.
+//!
+//! The cache calls `observe` for each watch event, and `lookup` before a read. For a request that goes to the API
+//! server, it calls `begin` before sending, and `found` or `not_found` with the response.
+//!
+//! For example, a response with version 7 of a Secret is stored, and answers reads. When the watch reports version 9,
+//! the two versions differ, so the next read goes to the API server. A late response with version 8 is discarded.
 
 use std::collections::HashMap;
 

@@ -1,7 +1,10 @@
-//! The hold after another tool has written the state in the module's backend.
+//! The [hold](super) after another tool has written the state in the module's backend.
 //!
-//! That tool can have changed any object, so no plan narrows this hold. An unreadable backend neither begins
-//! nor ends it.
+//! After a cut-over has copied the state into the cluster, the former Terraform pipeline may still be running. A plan
+//! reports whether the state in the backend has changed since. If so, the pipeline can have changed any object. The
+//! hold therefore covers every change, and a plan that lacks a change does not remove it from the hold.
+//!
+//! An unreadable backend neither begins nor ends the hold.
 
 use ashlar_api::{Hold, Reason, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::run::result::PlanContents;

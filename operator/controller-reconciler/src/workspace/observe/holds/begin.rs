@@ -1,4 +1,8 @@
-//! Creates the holds of rejections and cancellations.
+//! Creates [holds](super): the changes that need approval in every later plan.
+//!
+//! `new`, `of_everything` and `add` also serve the other modules of `holds`. This module itself has the holds of
+//! rejected plans and of cancelled runs. It finds the changes of a plan in `status.unappliedPlans`, which lists the
+//! *recent plans*.
 
 use ashlar_api::{
     ApprovalDecision, ChangeSet, FLUX_REQUESTED_AT, Hold, REQUESTED_AT, Reason, Standing, UnappliedPlan,

@@ -1,4 +1,11 @@
-//! Updates holds from the result of a run, and ends those that no longer apply.
+//! Shrinks and ends [holds](super) after a plan, an apply or a reconcile request.
+//!
+//! A held change is removed when it has been applied, or when a complete plan no longer has it. For example, if the
+//! deletions of `a` and `b` are held and a complete plan deletes only `a`, then only the deletion of `a` stays held.
+//!
+//! The *recent plans* in `status.unappliedPlans` shrink in the same way, because a later rejection of one of them holds
+//! the changes that it still lists. A *pattern* is an address that ends in `*`, and stands for all addresses with that
+//! prefix.
 
 use ashlar_api::{ChangeSet, PlanKind, Reason, Standing, UnappliedPlan, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{

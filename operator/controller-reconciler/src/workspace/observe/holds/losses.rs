@@ -1,5 +1,10 @@
-//! The holds that a plan itself begins, because objects or files are missing for a reason that no user
-//! intended.
+//! The [holds](super) that a plan itself begins, because objects or files are missing for a reason that no user
+//! intended. `end` calls this module after each plan.
+//!
+//! - `ObjectsMissing`: objects are *lost*, which means that they may only seem to be missing because their provider
+//!   uses the wrong account. The plan would create them again, or drop them from the state.
+//! - `FilesLost`: the operator has lost a generated file or could not keep it, and the plan has deletions that may
+//!   result from that.
 
 use ashlar_api::{Reason, WorkspaceStatus};
 use ashlar_controller_model::{changes::change_set, run::result::PlanContents};
@@ -7,9 +12,12 @@ use jiff::Timestamp;
 
 use super::begin;
 
-/// In any mode, a plan that reads all objects narrows their holds to the objects that are still missing.
+/// Removes the objects that are no longer missing from the `ObjectsMissing` holds. Only a plan that has refreshed every
+/// object shows that, in whichever mode. A *dropped* object has left the state, so no refresh can find it, and it stays
+/// held.
 ///
-/// The hold after a lost file remains, because an apply can write the file again and then fail.
+/// There is no such step for `FilesLost`. That the file exists again proves nothing, because an apply can write it and
+/// then fail.
 pub(super) fn narrow(status: &mut WorkspaceStatus, contents: &PlanContents) {
     if !contents.is_exhaustive {
         return;

@@ -1,11 +1,18 @@
-//! The holds of pull requests.
+//! The [holds](super) that come from pull requests. Most are those of rejected previews.
 //!
-//! The target branch never had the changes of a rejected preview, so a plan that lacks them does not end their hold.
-//! The PlanApproval of the rejection exists for as long as the hold does. It is deleted when the hold ends, because it
-//! would otherwise begin the hold again.
+//! An ordinary hold ends when a plan lacks its changes. That of a rejected preview does not, because the Workspace's
+//! plans lack those changes anyway until the merge. It ends when the changes are applied, when the rejecting user
+//! approves the same preview, or by a *dismissal*. The hold has a digest of its own, and a dismissal is a PlanApproval
+//! of that digest.
 //!
-//! Such a hold identifies its rejections in `earlierRequests`, and has a digest of its own. A *dismissal* is an
-//! approval of that digest, which ends the hold.
+//! Such a hold lists its rejections in `earlierRequests`, each by the names of its PullRequest and its PlanApproval.
+//! That PlanApproval is deleted when the hold ends, because it would otherwise begin the hold again.
+//!
+//! There are two further kinds of hold:
+//!
+//! - A *related* hold has the changes of a rejected pull request's other commits, so that a later push does not escape
+//!   the rejection.
+//! - A `DeletionNotPreviewed` hold has the deletions of a merge that no preview showed.
 
 use std::collections::BTreeSet;
 

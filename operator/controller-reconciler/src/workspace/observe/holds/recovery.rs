@@ -1,7 +1,8 @@
-//! The hold after a `Recover` Operation.
+//! The [hold](super) after a `Recover` Operation, which replaces the state with its *replica*, the copy in an external
+//! backend.
 //!
-//! A replica can lack the last changes to any object, so no plan narrows this hold. It covers everything
-//! until a user has approved a whole plan, or a complete plan is empty.
+//! The replica can lack the last changes to any object. So the hold covers every change, and a plan that lacks a change
+//! does not remove it from the hold. It lasts until a user has approved a whole plan, or a complete plan is empty.
 
 use ashlar_api::{Hold, PlanKind, Reason, WorkspaceStatus};
 use ashlar_controller_model::changes::change_set::{ACTIONS, FORGET, OUTPUT, REFRESH};

@@ -1,5 +1,8 @@
-//! Holds the creations and deletions that can follow from a state edit, until the configuration agrees with
-//! it.
+//! The [holds](super) after an Operation or another tool has edited the state.
+//!
+//! An edit can leave the state and the configuration in disagreement. For example, after an object is removed from the
+//! state, the next plan creates it again unless its block is removed too. So the creations and deletions of the edited
+//! addresses need approval, until the configuration agrees with the edit.
 
 use ashlar_api::{OperationSpec, OperationType, Reason, WorkspaceStatus};
 use ashlar_controller_model::{

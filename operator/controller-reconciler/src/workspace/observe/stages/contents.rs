@@ -1,4 +1,8 @@
-//! Merges the stored state into the status, and resolves the inputs.
+//! The second [stage](super) of `observe`. It merges the stored state into the draft status, and resolves the inputs.
+//!
+//! Its argument is the *contents* of the snapshot: everything that `workspace::read` has read besides the Workspace and
+//! its Operations. That includes the *neighbors*, which are the dependencies, the dependents and the Workspaces that
+//! name the same state.
 
 use ashlar_api::{DeletionPolicy, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{run::request::HandledAnnotations, settings::inputs::InputError};

@@ -1,4 +1,5 @@
-//! Collects the results of the earlier stages into an `Observation`.
+//! The last [stage](super) of `observe`. It collects the results of the earlier stages into the `Observation`, on which
+//! the obstacles and the decision are based. That type describes each field.
 
 use std::mem::take;
 

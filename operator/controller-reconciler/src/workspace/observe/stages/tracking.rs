@@ -1,5 +1,8 @@
-//! Updates the parts of the status that follow the source, drift, dependencies and authors, and finds the
-//! policies that apply.
+//! The fourth [stage](super) of `observe`. With the state and the inputs known, it updates the parts of the draft
+//! status that follow the source, drift, dependencies and authors. It then finds the policies and approvals that apply.
+//!
+//! Each subject has its own module, which `update` calls in turn. The stage `facts` copies the results into the
+//! observation.
 
 use ashlar_api::{PlanKind, Standing, UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::run::request::HandledAnnotations;

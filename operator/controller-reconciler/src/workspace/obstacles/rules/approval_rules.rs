@@ -25,7 +25,9 @@ fn describe(rule: &MatchedRule) -> Obstacle {
     };
     let origin = format!("rule {policy}/{}", result.rule);
 
-    // An unconditional rule with a requirement needs no message. The sentence that counts its approvals names it.
+    // A rule is *unconditional* if it matches every plan and has no message of its own. If it also requires
+    // PlanApprovals, `obstacles::approvals` adds a sentence such as "The plan has 0 of 2 approvals for rule
+    // prod/review". That sentence names the rule, so the obstacle needs no other message.
     let is_named_by_count = rule.is_unconditional && rule.requirement.is_some();
     let message = if is_named_by_count { "" } else { &result.message };
 

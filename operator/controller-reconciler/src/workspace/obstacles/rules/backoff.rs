@@ -1,4 +1,7 @@
 //! A run that failed is not repeated with the same inputs until its retry is due.
+//!
+//! A run that a user has cancelled counts as failed too. The cancellation also leaves a hold on its changes, which a
+//! reconcile request ends; see `observe::holds`.
 
 use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
 use ashlar_controller_model::run::result::is_permanent;

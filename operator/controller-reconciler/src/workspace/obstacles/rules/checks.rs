@@ -1,7 +1,12 @@
-//! A plan waits for its checks. One that is inconclusive, or that passed without seeing every changed value,
-//! is not a permission.
+//! The obstacles that come from *checks*, the containers that examine a plan for the rules of PlanPolicies.
 //!
-//! A check that matched is among the matched rules, which `denial` and `approval_rules` handle.
+//! - While a check has no result, the plan waits.
+//! - An *inconclusive* check has ended without a result. It blocks the plan under a `Deny` rule, and needs approval
+//!   under a `RequireApproval` rule.
+//! - A check cannot see *masked* values. If it passes although changed values were masked, the plan needs approval,
+//!   unless the rule only warns or accepts masked values.
+//!
+//! A check that matched is among the matched rules, which the modules `denial` and `approval_rules` handle.
 
 use ashlar_api::{CheckPhase, MaskedAttributes, Reason, Remover, escape_line};
 use ashlar_controller_model::reporting::message::join_truncated;

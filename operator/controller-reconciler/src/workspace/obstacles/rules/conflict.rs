@@ -13,7 +13,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let Some(conflict) = &observed.conflict else {
         return Vec::new();
     };
-    // A release destroys nothing, and during a conflict the only Operation is one that restores the state.
+    // Two tasks may continue. A release removes a deleted Workspace without destroying anything. An Operation becomes
+    // the task during a conflict only if it restores the state, and so repairs the conflict.
     if matches!(observed.task(), Task::Release | Task::Operation(_)) {
         return Vec::new();
     }

@@ -1,4 +1,6 @@
-//! Drift that is ignored, or only to be reported, is not reverted automatically.
+//! A plan needs approval if it reverts drift that `spec.driftDetection` ignores, or only wants reported.
+//!
+//! `observe::drift` compares the plan with those settings, and stores the answer in `observed.correction`.
 
 use ashlar_api::Reason;
 

@@ -1,4 +1,7 @@
 //! Only one run at a time may use a state.
+//!
+//! The reconciler learns of a held lock from a run that failed to acquire it. This obstacle delays the next attempt by
+//! a few seconds.
 
 use ashlar_api::{Reason, Remover};
 
@@ -15,8 +18,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         return Vec::new();
     }
 
-    // Another replica may still be creating resources. A user's lock delays a deletion only if holds, a
-    // handover or a suspension would be lost.
+    // `and_release` says whether the lock also delays the last steps of a deletion. It does in two cases:
+    // - Another replica of the operator has the lock, and may still be creating resources.
+    // - Holds, a handover or a suspension have yet to be stored with the state, and would otherwise be lost.
     let and_release =
         wait.lock.by_replica || observed.store_holds_at.is_some() || observed.must_record_release();
     let stops = Stops::Locking { and_release };

@@ -12,6 +12,9 @@
 //! | Safeguards against unintended changes | `holds`, `unverified_source`, `unconfirmed_merge`, `switch_to_flux` |
 //! | Dependencies | `dependencies`, `cycle` |
 //! | Deletion and destroy | `protection`, `former_owner`, `successor`, `still_desired`, `state_in_use`, `release` |
+//!
+//! Many rules ask for the Workspace's *task*, its most urgent work; see `observation::task`. A Workspace is
+//! *converging* if that is the ordinary work of planning and applying.
 
 mod approval_rules;
 mod backoff;

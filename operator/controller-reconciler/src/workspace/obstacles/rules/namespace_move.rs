@@ -1,4 +1,6 @@
-//! A state leaves a terminating namespace before anything else happens to it.
+//! A deleted Workspace in a terminating namespace waits until its state has been moved to the operator's namespace.
+//!
+//! Kubernetes deletes the Secrets of a terminating namespace, so the state is safe only after that move.
 
 use ashlar_api::{Reason, Remover};
 

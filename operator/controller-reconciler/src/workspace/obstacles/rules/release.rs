@@ -1,4 +1,11 @@
-//! A deleted Workspace stays until its state has been released, with the holds of all rejections.
+//! A deleted Workspace keeps its finalizer until its state has been *released*: left for another Workspace, or deleted
+//! if it is empty. A *finalize run* does that, and also stores the Workspace's holds with the state.
+//!
+//! This rule delays the release in two cases:
+//!
+//! - The finalize run has failed.
+//! - The PlanApprovals could not be read. One of them may be a rejection, and the state's next Workspace would lack the
+//!   hold on the rejected changes.
 
 use ashlar_api::Reason;
 

@@ -1,5 +1,7 @@
 //! Applies wait while the state's replica has another writer's state or lock, because a second tool may be managing the
 //! same resources.
+//!
+//! The *state's replica* is a copy of the state in an external backend; see `observe::replica`.
 
 use ashlar_api::{Reason, Remover};
 

@@ -1,5 +1,15 @@
-//! A destroy needs approval if another Workspace may still want the resources, but can neither take them over
-//! nor delay it.
+//! A destroy needs approval if its resources may still be wanted by a user that it does not wait for.
+//!
+//! Ordinarily, a destroy waits for its dependents (the rule `dependencies`), and a deleted Workspace leaves its state
+//! to another one in `Manage` mode that names it. This rule covers the users for which neither happens:
+//!
+//! - Another Workspace names the same state, but does not take it over.
+//! - A dependent was deleted with `kubectl ashlar handover`, which keeps its resources and its state for a future
+//!   Workspace. That Workspace may never come.
+//! - A dependent is in a namespace that `spec.outputs.shareWith` no longer lists. Such a tenant must not be able to
+//!   delay the destroy.
+//!
+//! Like other safeguards, `spec.approval.safeguards` can disable this rule.
 
 use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::reporting::message::join_truncated;

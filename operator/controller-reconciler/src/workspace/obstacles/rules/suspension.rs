@@ -13,7 +13,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         return Vec::new();
     }
 
-    // A handover can make a suspended Workspace the owner of a state, and it then needs the finalizer.
+    // `Stops::Work` still lets the finalizer be added, and `Stops::Everything` does not. A suspended Workspace needs
+    // the finalizer if it owns a state with content, which it can receive from a deleted Workspace even while
+    // suspended.
     let needs_finalizer = !observed.state.foreign && observed.state.entry_count > 0;
     let stops = if needs_finalizer {
         Stops::Work

@@ -1,4 +1,7 @@
-//! A state or an input that cannot be read is never treated as empty, and a state has only one Workspace.
+//! Stops a Workspace whose state or inputs could not be read, so that neither is ever treated as empty.
+//!
+//! A state that belongs to another Workspace counts as unreadable too, because a state has only one Workspace. That
+//! obstacle has the reason `AwaitingHandover`: this Workspace can take the state over when the owner is deleted.
 
 use ashlar_api::{Mode, Reason, Remover};
 
@@ -30,8 +33,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 
 /// The remedy if the state belongs to the Workspace named `owner`.
 fn handover_remedy(observed: &Observation, owner: &str) -> String {
-    // A later sync wave can wait for this Workspace's outputs and so prevent the prune, which the operator
-    // cannot see.
+    // In a rename, a GitOps sync normally deletes the old Workspace. But an earlier step of that sync can wait for this
+    // Workspace's outputs, so that the deletion never comes. The operator cannot detect that, so the remedy always
+    // includes the command.
     let handover = match observed.mode {
         Mode::Manage => format!(
             "This Workspace takes the state over when that one is deleted, which destroys nothing. If this \
