@@ -1,4 +1,8 @@
 //! Splits a string that is a URL, a connection string or a document. Any other string is one part.
+//!
+//! One string can hold both a credential, which an apply may renew, and a destination, which must not change. For
+//! example, `host=db password=x` yields a location and a credential. `Splitter::text` detects the format, and calls
+//! itself for the values inside it, so a URL in a JSON document is split too.
 
 use serde_json::{Map, Value as Json};
 

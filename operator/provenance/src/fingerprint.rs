@@ -3,6 +3,13 @@
 //! An argument that the plan knows is covered by its value, however it was computed. For an unknown or ephemeral
 //! argument, the hash covers the values that its expression refers to. An attribute that nothing reads therefore has
 //! no effect.
+//!
+//! The plan's digest covers this hash, so that an approval also fixes the inputs of the values that are computed during
+//! the apply. For example, `name = "${aws_vpc.a.id}-${local.suffix}"` is unknown while the VPC does not exist. The hash
+//! then covers the value of `local.suffix`.
+//!
+//! [`compute`] adds every such *undetermined* expression to a [`Trace`]. It hashes each value that the trace reaches,
+//! and follows the references of those that are themselves undetermined.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;

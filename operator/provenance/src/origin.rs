@@ -2,6 +2,10 @@
 //!
 //! A *read* is a data source or an ephemeral resource. A read that a provider's argument refers to, directly or through
 //! other values, *supplies* that provider.
+//!
+//! The operator uses the result to decide how an apply treats each argument. For example, `host =
+//! data.aws_eks_cluster.a.endpoint` has that data source as its [`Origin`], so the apply may read another host than the
+//! plan did. A constant has no origin, and cannot change.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,6 +1,11 @@
 //! Lists the attributes that the changes of a plan refer to, and looks them up in a state.
 //!
 //! If two plans differ, these attributes show which data source or object is the cause.
+//!
+//! For example, a drift check finds that the plan which awaits approval has another digest now. The operator looks up
+//! these attributes in the refreshed states of both plans, to find out whether only a value that differs at every read,
+//! such as a token, has changed. A *selector* is the path to the used part of a resource, in which `None` stands for
+//! every element.
 
 use std::collections::{BTreeMap, BTreeSet};
 

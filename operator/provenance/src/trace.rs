@@ -2,6 +2,10 @@
 //!
 //! Nothing is evaluated. The search narrows a reference only where the syntax shows which part is used. It needs the
 //! tree that the engine has walked, because that walk decodes the bodies in JSON syntax.
+//!
+//! A *subject* is the thing that a reference names, and a *selector* is the path to the part of it that is used. For
+//! example, with `local.db = { host = data.a.b.host, password = var.p }`, the expression `local.db.host` uses the
+//! subject `local.db` with the selector `["host"]`. Following that use reaches `data.a.b.host`, but not `var.p`.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;

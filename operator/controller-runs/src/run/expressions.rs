@@ -1,4 +1,7 @@
 //! Finds function calls in an expression, and the references outside of them. Pure.
+//!
+//! `output_guard` uses this to skip the references inside `nonsensitive(...)`, and the review of a plan to skip those
+//! inside `sensitive(...)`.
 
 use ashlar_addr::{InstanceKey, Module};
 use ashlar_config::Tree;

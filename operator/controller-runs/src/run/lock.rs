@@ -1,4 +1,8 @@
 //! Acquires the state lock, reads the state under it, and releases it.
+//!
+//! [`LockedState`] also writes the state's *record*, which is the operator's own data that is stored with the state.
+//! The record includes the *holds*, which are changes that need approval in any plan, and the *baseline*, with which
+//! later plans compare their drift and provider inputs. A [`Slot`] is the location of a state in the cluster.
 
 use ashlar_api::Reason;
 use ashlar_controller_model::{

@@ -1,4 +1,8 @@
 //! Runs that change only the stored state and start no provider.
+//!
+//! The reconciler starts them to acknowledge interrupted changes ([`settle`]), to change the encryption key
+//! ([`reencrypt`]), to store the changes that need approval in any plan ([`store_holds`]), and to release the state of
+//! a deleted Workspace ([`finalize`]).
 
 use ashlar_api::{Mode, Reason};
 use ashlar_controller_model::{

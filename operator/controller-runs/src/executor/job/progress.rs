@@ -1,4 +1,8 @@
 //! Derives the state of a run from its Job's Secret, Pods and Events. Pure.
+//!
+//! A Job writes its reports to its Secret, and the operator writes the commands to confirm or cancel the run there. A
+//! Job that is killed or never starts reports nothing, so [`failure`] derives its error from the Pods.
+//! `JobExecutor::current` calls these functions whenever it reads the run.
 
 use ashlar_api::{PlanKind, Reason, escape_line};
 use ashlar_controller_model::run::{

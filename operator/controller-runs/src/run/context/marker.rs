@@ -1,4 +1,8 @@
 //! Marker files that reveal, after a container restart, that a plan without a state lock was interrupted.
+//!
+//! A plan that kills the operator, for example by exhausting its memory, must not be repeated immediately. The state
+//! lock normally reveals such a run. A plan without the lock leaves its marker instead, and `PlanState::open` then
+//! fails the next attempt, so that it is retried with a backoff.
 
 use std::{
     fs::{self, File},

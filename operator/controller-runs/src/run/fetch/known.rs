@@ -1,4 +1,8 @@
 //! Remembers the last load of each Workspace, so that a commit that does not change its files is not loaded again.
+//!
+//! A *load* parses the modules of a downloaded revision, and collects the Workspace's files. Its [`Footprint`] is the
+//! set of paths that it read, and a [`Listing`] has the hashes of all files of a revision. Before a fetch or a preview
+//! loads a revision, [`KnownLoads::find`] checks whether its listing matches an earlier footprint.
 
 use std::{os::unix::fs::MetadataExt, sync::Arc};
 

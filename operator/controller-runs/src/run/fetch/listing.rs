@@ -1,4 +1,7 @@
 //! The hashes of all files and directories of a downloaded source.
+//!
+//! `known` uses a [`Listing`] to find out whether a new revision differs from an earlier one at the paths that a
+//! Workspace reads. If it does not, the Workspace's modules need not be loaded again.
 
 use std::{collections::HashMap, fs, io, os::unix::fs::PermissionsExt, path::Path};
 

@@ -1,4 +1,8 @@
 //! Loads the module tree of a downloaded source, collects the files of its runs, and computes their digest.
+//!
+//! The collected files are the *bundle*. A fetch calls [`load_blocking`] and records only the bundle's digest. A later
+//! plan loads the same revision again, and [`load_matching`] verifies the result against that digest. A [`Selection`]
+//! is the set of paths that go into the bundle, and a *pin* records the version that a remote module resolved to.
 
 use std::{
     cell::LazyCell,

@@ -1,6 +1,11 @@
 //! Finds the child modules of a Workspace. [`RemoteModules`], which the CLI also uses, resolves the remote ones.
 //!
 //! This module adds the deadline and the package limit, and mounts each package in the bundle instead of copying it.
+//!
+//! The *bundle* is the set of files that a run receives, and a *package* is one download. A [`Mount`] records where a
+//! package in the source cache appears in the bundle. A *pin* records the revision that a module's source resolved to,
+//! so that later loads use the same one. `load` passes a [`ModuleLoader`] to the configuration loader, which calls it
+//! for each `module` block.
 
 use std::{collections::BTreeMap, io, sync::Arc};
 

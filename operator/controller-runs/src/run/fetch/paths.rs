@@ -2,6 +2,11 @@
 //!
 //! Every expression is visited, including those that only an apply or a destroy evaluates. The analysis can miss a path
 //! that a provider computes, so a run checks each access.
+//!
+//! `load` calls [`find`] to learn which files outside the module directories a run needs, such as the one in
+//! `file("${path.module}/../policy.json")`. [`Analysis`] computes the possible [`Values`] of each expression, and
+//! records the paths among them. This module gives it the expressions, and resolves their references to variables,
+//! local values and module outputs.
 
 use std::{
     cell::RefCell,
@@ -315,6 +320,8 @@ impl<'a> Names<'a> {
             Some(value) if may_use_default => Some(Values::of_value(value, false)),
             _ => None,
         };
+        // Wrap the default of each optional attribute in the objects and lists that lead to it, so that it has the
+        // shape of the variable. For `object({a = optional(string, "x")})`, that yields `{a = "x"}`.
         let optional = variable.defaults.iter().flat_map(|defaults| defaults.values());
         let optional = optional.map(|(steps, value)| {
             steps

@@ -1,4 +1,7 @@
 //! Loads a Workspace's files from a tree other than its fetched revision.
+//!
+//! The preview of a pull request uses this for the merged files. It gets the same files and digest as a fetch after the
+//! merge would.
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! Follows the references of each root output to the resources and variables that have sensitive values. Pure.
+//!
+//! A provider can copy a secret to an attribute that is not sensitive, from which it reaches an output. Each plan
+//! therefore computes an [`Exposure`], and `guard` searches each output only for the secrets that can reach it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,9 @@
 //! Collects the secrets that can reach each output, and looks for them in a state. Pure.
+//!
+//! An output that contains a secret without being sensitive is *withheld* from the status and from ConfigMaps. An apply
+//! asks the [`OutputGuard`] before each save, and stores the answer in the *baseline*, which is the data that
+//! accompanies the state. For each withheld output, the answer lists *positions*: the indexes of the output's strings
+//! that contain a secret.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,7 @@
 //! Lists the secrets that providers receive, and can return without a mark. Pure.
+//!
+//! A provider can copy its token to an attribute that is not sensitive, and an output can then refer to that attribute.
+//! `guard` searches the outputs for the secrets that are listed here.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,7 @@
 //! Searches the strings of a value for secrets, in time that does not grow with their number. Pure.
+//!
+//! `guard` uses this to find the outputs that contain a secret without being sensitive. All secrets are compiled into
+//! one Aho-Corasick automaton. A match counts only if it is unlikely to be a coincidence; see [`is_copy`].
 
 use std::ops::Range;
 

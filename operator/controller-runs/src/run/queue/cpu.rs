@@ -1,4 +1,6 @@
 //! Measures whether this process could use more CPU time.
+//!
+//! The queue compares two samples to decide whether more periodic checks may run concurrently.
 
 use std::fs;
 
@@ -47,6 +49,7 @@ impl CpuSample {
     pub(super) fn has_spare_time(self, earlier: Self) -> bool {
         let idle = self.idle.saturating_sub(earlier.idle);
         let total = self.total.saturating_sub(earlier.total);
+        // `idle / total` is the idle share of all cores, so this tests `idle / total * cores > 1 / 4`.
         self.throttled == earlier.throttled && idle * self.cores * 4 > total
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! One namespace can take every slot, and a run that hangs does not return its slot. A namespace that is below its fair
 //! share therefore borrows from a small reserve. No regular slot is filled until the total is below the limit again.
+//!
+//! For example, the limit is 4 and namespace A has 4 runs, so the reserve has 3 slots. Namespace B borrows one for its
+//! first run. Its second run must wait, because the 2 remaining slots are left to namespaces without a run.
 
 use std::collections::BTreeMap;
 

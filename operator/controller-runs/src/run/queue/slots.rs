@@ -1,6 +1,10 @@
 //! Decides, without I/O, whether a queue has room for another run.
 //!
 //! Periodic checks mostly wait for a cloud API, so they get additional slots while CPU and memory are free.
+//!
+//! A *slot* is the permission to execute one run. `FairQueue` asks [`Slots`] before each admission. While checks are
+//! waiting, it also passes a *measurement* of the free CPU and memory to [`Slots::adapt`] several times a second. If no
+//! slot is free, a run may still *borrow* one from the [`Reserve`].
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,8 @@
 //! Reads the state that a `Cutover` or `Recover` Operation copies: once for its plan, and again when it is applied.
+//!
+//! Both copy an external state into the Workspace's Secret. A `Cutover` takes it from the module's backend, to take
+//! over from Terraform. A `Recover` takes it from the replica, which is the copy that Ashlar maintains in an object
+//! store.
 
 use ashlar_api::{HCP_CUTOVER_ADVICE, OperationType, Reason};
 use ashlar_controller_model::{

@@ -3,6 +3,10 @@
 //! The [`Ledger`] records the hash of a version before that version is written. No crash or lost response can therefore make
 //! Ashlar's own write look like another writer's. A run that has lost the state lock cannot save the ledger, so it cannot
 //! start a write.
+//!
+//! The *replica* is a copy of the state in an object store, which `spec.state.replica` selects. An apply calls
+//! [`Replica::check`] before it begins, and [`Replica::follow`] while it runs. Between applies, `replicate` updates the
+//! replica.
 
 use std::{sync::OnceLock, time::Duration};
 

@@ -1,4 +1,8 @@
 //! Searches the files that providers and provisioners receive for further paths.
+//!
+//! For example, a provisioner runs `../scripts/deploy.sh`, which has the line `source ../lib/common.sh`. The run then
+//! needs that file too. Only paths with `..` are selected here, because the directory of a script is selected with the
+//! script. `select` calls [`Selector::follow`] until no file is left to search.
 
 use std::fs;
 
@@ -73,6 +77,7 @@ impl Selector<'_> {
             }
 
             let has_parent = word.path.split('/').any(|name| name == "..");
+            // A variable at the start of a path, as in `$DIR/../lib`, is assumed to be the file's own directory.
             let starts = if word.follows_variable {
                 &own[..]
             } else {

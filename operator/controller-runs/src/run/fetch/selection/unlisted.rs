@@ -1,6 +1,10 @@
 //! Leaves the variable and backend files of other environments out of a bundle, so that editing them changes no digest. Pure.
 //!
 //! A file stays if the configuration may read it. If a function reads an omitted file nevertheless, the run fails.
+//!
+//! For example, if `spec.variableFiles` lists `prod.tfvars`, an edit to `staging.tfvars` should not cause a new plan.
+//! `load` calls [`unused`] and [`omit`] after it has collected the *bundle*, which is the set of files that a run
+//! receives.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,8 @@
 //! Finds paths in commands and other text, and resolves them. No I/O.
+//!
+//! The selection of a run's files uses this to guess which files a command or script needs. Nothing is executed, so a
+//! part of a path that cannot be determined is replaced with the placeholder [`UNKNOWN`]. [`TOP`] is the placeholder
+//! for the absolute path of the source.
 
 use ashlar_controller_model::sources::path::{escapes, prefix};
 use ashlar_eval::paths::{TOP, UNKNOWN};
@@ -79,6 +83,9 @@ pub(super) struct Word {
 }
 
 /// Splits a text as a shell would, roughly. Variables and glob characters become unknown text.
+///
+/// For example, `cd "$(dirname "$0")/../lib"` is split into `cd`, `$`, `dirname`, `$0` and `/../lib`. The last word has
+/// the path `../lib`, follows a variable, and is the directory that `cd` enters.
 pub(super) fn words(text: &str) -> Vec<Word> {
     let is_separator = |c: char| c.is_whitespace() || "\"'`\\=,;:|&<>()@".contains(c);
     let mut words = Vec::new();

@@ -2,6 +2,9 @@
 //!
 //! A path is *named* if it is the value of a top-level attribute in the state. Named files are kept, and so are the files
 //! that were generated in named directories.
+//!
+//! Later plans receive the *kept* files, so that a resource such as `local_file` does not look deleted.
+//! `kept_files::keep` calls [`AppliedDirectory::capture`], and stores the result.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,9 @@
 //! The paths at which a written file may be kept, and those that resources refer to. Pure.
+//!
+//! A *kept* file is one that an apply wrote and that later runs receive, such as that of a `local_file`. It is kept
+//! only if the state *names* it, which means that a top-level attribute has its path or that of a directory above it.
+//! It must not replace a file of the source. A run receives only a part of the source, its *bundle*, so a path that the
+//! bundle lacks may still exist in the source.
 
 use std::{collections::BTreeSet, path::Path};
 

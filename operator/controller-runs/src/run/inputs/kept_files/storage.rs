@@ -1,7 +1,10 @@
-//! Loads and saves the kept files.
+//! Loads and saves the *kept files*, which an apply wrote and later runs receive.
 //!
-//! They are stored under the state's name and keys, so that they follow it to the next Workspace. An entry in the Workspace's
-//! own plan store takes precedence: an earlier release wrote it, or the state has left a terminating namespace.
+//! They are one encrypted entry, which can be in two places:
+//!
+//! - Normally it is stored under the state's name and keys, so that it follows the state to the next Workspace.
+//! - It is in the Workspace's own plan store if an earlier release wrote it, or if the state has left a terminating
+//!   namespace. That entry takes precedence if both exist.
 
 use std::collections::BTreeSet;
 

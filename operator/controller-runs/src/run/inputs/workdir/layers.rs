@@ -71,10 +71,12 @@ impl Changes {
         changed.map(|(path, _)| path.as_str())
     }
 
-    /// Whether these files of a new plan equal those of the `approved` plan, whose apply was interrupted. What that
-    /// apply wrote or deleted may differ.
+    /// Whether these files of a new plan equal those of the `approved` plan, whose apply was interrupted. Only then can
+    /// the earlier approval cover the new plan.
     ///
-    /// `restored` and `approved_restored` list the entries that each plan restored from earlier applies.
+    /// The interrupted apply may itself have written or deleted files, so two differences are accepted. An entry in
+    /// `restored`, which the new plan restored from earlier applies, may have any content. An entry in
+    /// `approved_restored`, which the approved plan restored, may be gone.
     pub fn continues(
         &self,
         restored: &BTreeSet<String>,

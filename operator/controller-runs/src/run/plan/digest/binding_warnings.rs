@@ -1,5 +1,8 @@
 //! Warns about the provider settings that an approval cannot bind, and about changed *destinations*: the settings that
 //! select a host, an account or a role.
+//!
+//! An approval *binds* a setting if it fixes its value, so that the apply cannot use another one. `digest` and
+//! `preview` add these warnings to a plan with changes, for its approver.
 
 use std::collections::BTreeSet;
 

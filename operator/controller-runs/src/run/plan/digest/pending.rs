@@ -2,6 +2,9 @@
 //!
 //! `plantimestamp()` and data sources that differ at every read change the digest each time, which would void
 //! every approval.
+//!
+//! `digest::assess` calls these comparisons, and describes the two versions of the digest. `pending` is always the
+//! stored plan that awaits approval, and `created` is the new one.
 
 use std::collections::BTreeSet;
 
@@ -61,11 +64,13 @@ pub(super) async fn is_equivalent(
         return Ok(false);
     }
 
+    // Each attribute that the changes refer to must be the same in both plans, or be one that differs at every read.
     let differences = further.differences(&pending.plan.prior_state);
     if !differences.is_empty() && !differences.is_subset(&further.varying().await?) {
         return Ok(false);
     }
 
+    // The plans are equivalent if they also bind the same provider settings.
     let no_variables = Default::default();
     if reviewed.for_digest(&no_variables) == bound.for_digest(&no_variables) {
         return Ok(true);

@@ -11,6 +11,9 @@
 //!   read every object, have used the inputs.
 //!
 //! These hashes must stay comparable with those of earlier releases.
+//!
+//! `engine::create` calls [`hashes`] for each plan. `explain` then uses a [`Comparison`] to judge the missing objects,
+//! and to select the hashes for the next *baseline*, which is the data that is stored with the state for later plans.
 
 use std::{
     cell::LazyCell,

@@ -131,7 +131,8 @@ impl<'a> DriftScope<'a> {
 
         let mut paths = self.reverted_at(&drift.address).into_iter().flatten();
         paths.all(|path| {
-            // The drift of a swapped block is not in any attribute's value, so where the block is present is compared too.
+            // Swapped blocks are empty blocks that replace each other, such as `allow {}` and `block {}`. They have no
+            // attribute values, so their positions are compared too.
             let content = |object| {
                 let layout = swapped.contains(path).then(|| block_layout(object, path));
                 (values_at(object, path), layout)
@@ -163,6 +164,8 @@ impl<'a> DriftScope<'a> {
             let other = hypothetical.get(&subject).copied();
             let is_configured = self.is_configured(change, other, evidence);
             let is_missing = self.reverted_at(&change.address).is_some_and(BTreeSet::is_empty);
+            // The first cause that applies wins. A missing object takes precedence over the configuration for its own
+            // change, but not for the changes that only depend on it.
             let cause = if is_requested(plan, change) {
                 ChangeCause::Request
             } else if follows_state_edit(change) {

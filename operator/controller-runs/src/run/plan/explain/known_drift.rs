@@ -4,6 +4,10 @@
 //! `Observe` mode, and drift whose correction fails. Reverting such a value would then look like a change to the
 //! configuration. So the baseline has the *known drift*: for each such attribute, a hash of its value before the
 //! drift. If the baseline has no room for some of it, that part is *forgotten*.
+//!
+//! The *baseline* is the data that is stored with the state for later plans to compare with. For example, `size` drifts
+//! from 1 to 2, and an apply saves the 2. The baseline then has the hash of 1. A later plan that changes `size` to 1
+//! matches that hash, and so reverts drift. A plan that changes it to 3 follows an edit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -148,9 +152,12 @@ impl DriftMemory<'_> {
 
     /// Hashes the values at `path` in `object`.
     ///
-    /// The hash of a value that is not sensitive depends only on the state, so that it stays valid in a restored
-    /// Workspace. Any other hash ends with the fingerprint of its key. The blocks in `swapped` have no values, so
-    /// their hashes also cover where they are present.
+    /// A value that is not sensitive is hashed with the state's lineage as the key, so that the hash stays valid in a
+    /// restored Workspace. A sensitive value is hashed with the Workspace's key, and the hash ends with a fingerprint
+    /// of that key.
+    ///
+    /// `swapped` has the paths of empty blocks that replace each other, as when `action { allow {} }` becomes `action {
+    /// block {} }`. Such a block has no values, so its hash also covers where it is present.
     fn hash(&self, plan: &Plan, object: &Value, path: &str, swapped: &BTreeSet<String>) -> String {
         let name = path.split('.').next().unwrap_or(path);
         let Some(attribute) = object.as_entries().and_then(|attributes| attributes.get(name)) else {

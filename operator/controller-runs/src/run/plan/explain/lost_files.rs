@@ -3,6 +3,10 @@
 //! The operator keeps the files that an apply writes, and restores them for later runs. If one is missing, a
 //! plan may replace the resources that depend on it. A killed apply or an unreadable file leaves no record,
 //! so the plan itself is the first evidence: it creates a file again.
+//!
+//! For example, an instance's `user_data` refers to a `local_file` whose file was lost. The provider reports the
+//! `local_file` as missing, so the plan creates it again and may replace the instance. `explain` calls [`deletions`] to
+//! find that replacement, which then needs approval.
 
 use std::collections::BTreeSet;
 
@@ -64,13 +68,15 @@ pub(super) fn deletions(
         changed.retain(|resource| has_file_provider(resource) || readers.contains(resource));
         changed
     };
+    // Those data sources matter only if some files were not kept. With `Lost`, every deletion is suspect anyway.
     let reread = match files.completeness {
         Completeness::Partial => changed_readers(plan),
         Completeness::Complete | Completeness::Lost => BTreeSet::new(),
     };
 
-    // A deletion that `with_files` also has is intended. But that plan's directory lacks the files too, so it
-    // proves nothing if a function or a data source can notice their absence.
+    // A deletion that `with_files` also has is `intended`. But that plan's directory lacks the files too, so it proves
+    // nothing if the configuration can notice their absence. If a function can, no deletion counts as intended. If a
+    // data source has, it is in `noticed`, and the deletions that depend on it remain suspect.
     let mut noticed = BTreeSet::new();
     let mut intended = BTreeSet::new();
     if let Some(with_files) = with_files
@@ -108,9 +114,11 @@ fn file_users<'a>(plan: &'a Plan, files: &Files<'a>) -> BTreeSet<&'a ResourceIns
     users
 }
 
-/// Whether the plan removes the path of a working directory, as releases with format 1 named it, from an object.
+/// Whether the plan removes an old path of the working directory from an object. The releases that stored plans in
+/// format 1 named that directory `UID-HASH`; see `workdir::format_1_name`.
 ///
-/// The state alone is no evidence of a move, because `ignore_changes` can retain such a path indefinitely.
+/// The state alone does not show that the directory has moved, because `ignore_changes` can retain such a path
+/// indefinitely.
 pub(super) fn removes_format_1_path(plan: &Plan, workspace_uid: &str) -> bool {
     let count_paths = |object: &Value| {
         let mut count = 0_usize;

@@ -1,4 +1,9 @@
 //! Finds the missing objects that may still exist, because their provider may be using the wrong account. Pure.
+//!
+//! A provider that uses the wrong account finds none of its objects, and the plan would create them all again.
+//! `explain` therefore calls [`find`] for each plan, and the resulting changes need approval. A provider's *inputs* are
+//! its arguments, environment and credential files, which [`Comparison`] compares with the hashes that are stored with
+//! the state.
 
 use std::collections::{BTreeMap, BTreeSet};
 

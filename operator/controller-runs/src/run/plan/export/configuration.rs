@@ -210,6 +210,8 @@ impl Masker<'_> {
 
     /// Adds the only input of a secret expression to `secret_names`, if it has exactly one. If that input is a local
     /// value with one input of its own, the search continues there.
+    ///
+    /// For example, with `password = local.a` and `a = trimspace(var.b)`, both `local.a` and `var.b` become secret.
     fn add_origin(&mut self, path: &Module, expression: &Json) {
         let listed = children(&expression["references"]).filter_map(|(_, reference)| reference.as_str());
         // The subject of `var.a.b[0]` is `var.a`.

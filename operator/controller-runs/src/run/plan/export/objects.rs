@@ -2,6 +2,11 @@
 //!
 //! A part that is marked in one section, or on one side of a change, is masked in all, because the values are
 //! often equal.
+//!
+//! The JSON plan for checks can list one object in several *sections*, such as `resource_changes` and `prior_state`.
+//! Each occurrence is an [`Entry`], and its *sides* are its values, such as `before` and `after`. A part is *marked* if
+//! the plan flags it as sensitive. [`Objects::collect`] first gathers the marks from all entries, and [`Objects::mask`]
+//! then masks each entry.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 

@@ -20,7 +20,10 @@ use crate::run::plan::masking::json::hide;
 /// A shorter secret occurs in too much other text. It is recognized only as a whole value of the same resource.
 pub(super) const MIN_SECRET_BYTES: usize = 4;
 
-/// The keys of each sensitive map, by its first key and value.
+/// An index of the sensitive maps: first key, then the value of that key, then the list of all keys of each such map.
+///
+/// For example, `{a = 1, b = 2}` is stored as `"a"`, `1`, `["a", "b"]`. A map counts as a copy if it has `a = 1` and
+/// also the key `b`.
 type Maps = BTreeMap<String, HashMap<Json, BTreeSet<Vec<String>>>>;
 
 /// A value with its two trees of flags, which also have the keys of its unknown elements.

@@ -3,6 +3,9 @@
 //! A changed attribute counts if it is hidden. An unchanged attribute of an update counts too, unless it was already
 //! hidden before, so that an earlier plan listed it. Without that rule, an author could change the port of a firewall rule,
 //! and hide its open address range from the check: by marking the range as sensitive, or by making an equal value a secret.
+//!
+//! `objects` calls this for each entry that it masks, and the status lists the resulting names. A *check* is a
+//! container that examines the masked plan, and cannot judge a value that it does not see.
 
 use std::collections::BTreeSet;
 
@@ -46,6 +49,9 @@ pub(super) fn attributes(entry: &Entry<'_>, mask: &Mask) -> BTreeSet<String> {
 }
 
 /// Like [`attributes`], for the prior side. A policy can protect an object by a value that it had, such as a tag.
+///
+/// The prior value is passed as both `before` and `after`. Nothing then counts as changed, so only the newly hidden
+/// attributes are listed.
 pub(super) fn prior_attributes(entry: &Entry<'_>, mask: &Mask) -> BTreeSet<String> {
     let body = entry.body();
     let search = Search {

@@ -1,5 +1,8 @@
 //! Masks the arguments of a provider that may be credentials, although neither a mark nor its schema says so.
 //! Pure.
+//!
+//! The review of a plan lists each provider's arguments for the approver (`review::input_changes`). This module decides
+//! what that list shows. For example, it hides the password in a database URL, but not the host.
 
 use std::collections::BTreeMap;
 

@@ -5,6 +5,9 @@
 //! - Settings such as `prevent_destroy`, which must also stop a destroy that uses an earlier configuration.
 //! - The hashes of provider inputs with which every object was found. If an object is deleted later, these inputs
 //!   are then not suspected of selecting another account.
+//!
+//! The *baseline* is the data that is stored with the state for later plans to compare with. `state_update` calls
+//! [`add`] after a successful plan, and `plan` calls [`after_failure`] after a failed one.
 
 use ashlar_controller_model::{
     reporting::message::format_errors,

@@ -25,6 +25,7 @@ use crate::run::{
 pub(crate) fn needs_lock(session: &RunSession, stored: &Recovered, explained: &Explained) -> bool {
     let plan = &explained.created.plan;
     if plan.wants_approval() {
+        // A plan with changes needs the lock, unless the Workspace has neither a state nor earlier plans to prune.
         return !session.history.is_empty || !stored.state.lineage.is_empty();
     }
     if !session.settings.mode.changes_infrastructure() {

@@ -1,4 +1,7 @@
 //! Lists the changes of a plan as actions and addresses, for the gate. Pure.
+//!
+//! The reconciler compares these lists with the Workspace's *holds*, which are the changes that need approval whichever
+//! plan contains them. It also holds the changes that follow from [`Losses`].
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,6 @@
 //! Lists the moves that the apply of a plan saves, in any mode. Pure.
+//!
+//! Holds and known drift are recorded by address, and use this list to follow an object to its new address.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,8 +41,12 @@ fn new(from: &ResourceInstance, to: &ResourceInstance) -> Move {
     }
 }
 
-/// Pairs the objects that have a unique identity. Any other object moves to a pattern for the remaining
-/// destinations, of its own type if there are any.
+/// Guesses the moves from the objects that only the earlier state has (`sources`) to those that only the later one has
+/// (`destinations`).
+///
+/// An object's *identity* is its type and ID. If exactly one source and one destination share an identity, they are a
+/// move. The destination of any other source is uncertain, so its move names a pattern that matches all remaining
+/// destinations of its type, or of any type if there are none.
 fn infer(sources: ByIdentity, mut destinations: ByIdentity) -> Vec<Move> {
     let mut moves = Vec::new();
     let mut unpaired = Vec::new();

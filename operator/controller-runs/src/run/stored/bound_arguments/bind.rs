@@ -1,8 +1,18 @@
-//! Chooses the rule for each argument of a plan's providers, and of the reads that supply them. Pure.
+//! Chooses the [`Rule`] that the apply follows for each provider setting of a new plan. Pure.
 //!
-//! Some settings, such as a value from a data source, differ at every read and cannot be bound. One evaluation does not
-//! show that, so [`Binder::draft`] records a [`Doubt`] for each such candidate. The caller then evaluates the arguments up
-//! to twice more, and [`Draft::add_read`] resolves the doubts.
+//! `plan::digest` calls this before it computes the digest. A setting is *bound* if the approval fixes its value. The
+//! settings are those of the plan's providers, and of the data sources and ephemeral resources that supply their
+//! arguments.
+//!
+//! Some settings, such as a value from a data source, differ at every evaluation and cannot be bound. One evaluation
+//! does not show that, so [`Binder::draft`] records a [`Doubt`] for each candidate. The caller then evaluates the
+//! arguments up to twice more, in *further reads*, and [`Draft::add_read`] resolves the doubts:
+//!
+//! | Value in the plan, and in the further reads | Conclusion | Rule |
+//! |---|---|---|
+//! | A, A or A, B, A | The plan's value is valid | [`Rule::Compared`] |
+//! | A, B, B | The value changed once | [`Doubt::if_stable`] |
+//! | A, B, C | The value differs at every read | [`Doubt::if_varying`] |
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -111,11 +121,14 @@ impl Binder<'_> {
             }
 
             let mut rule = first_rule(fact, origin, &issuers);
+            // The setting was read through a provider that depends on `terraform.applying`, so the apply may read
+            // another value. Without a step, the block cannot be given the planned value instead.
             if rule == Rule::Planned && !has_step {
                 bound.unbound.insert(path, Unbound::Applying);
                 continue;
             }
             if rule == Rule::Compared && self.may_differ(origin) {
+                // If an earlier plan has bound the same value, the setting is stable and needs no further reads.
                 let known = earlier.and_then(|earlier| earlier.settings.get(id));
                 match known.filter(|known| known.hash == fact.hash && known.rule.is_bound()) {
                     Some(known) => rule = known.rule,
@@ -135,9 +148,10 @@ impl Binder<'_> {
         bound
     }
 
-    /// Whether a value with this origin can differ at every read.
+    /// Whether a value with this origin can differ between two evaluations.
     ///
-    /// The refresh of a destroy evaluates planned values of resources, whereas its apply uses the stored ones.
+    /// That is the case if it comes from a data source or an ephemeral resource. In a destroy, a managed resource
+    /// counts too: the refresh evaluates its planned values, whereas the apply uses the stored ones.
     fn may_differ(&self, origin: &Origin) -> bool {
         let is_destroy = self.plan.options.mode == Mode::Destroy;
         let mut resources = origin.resources.iter();

@@ -1,4 +1,21 @@
-//! Reduces the arguments of a provider to keyed hashes of everything that is not a credential. Pure.
+//! Divides the evaluated arguments of a block into settings, and hashes each setting that an approval can bind. Pure.
+//!
+//! An apply may use new credentials, but must reach the host, account and role that were approved. A plan therefore
+//! stores these hashes (see `bind`), and its apply computes them again and compares them (see `settings`). A *block* is
+//! a provider configuration or a *read*, which is a data source or an ephemeral resource that supplies a provider's
+//! arguments.
+//!
+//! One argument can contain several *settings*. [`of_arguments`] splits it, and gives each setting a [`Kind`]. For
+//! example, the provider argument `url = "postgres://app:s3cret@db/orders"` has four:
+//!
+//! | Setting | Kind | Result |
+//! |---|---|---|
+//! | `postgres://db` | `Location` | A [`Fact`] |
+//! | `/orders` | `Location` | A [`Fact`] |
+//! | `app` | `User` | A [`Fact`] |
+//! | `s3cret` | `Credential` | No hash. The path of `url` is listed in [`Facts::credentials`] |
+//!
+//! A new password therefore changes no hash, but a new host does.
 
 use std::collections::BTreeMap;
 
@@ -8,40 +25,51 @@ use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Mark, Path, Value};
 use serde_json::json;
 
-/// An argument, or one setting inside it, such as the host in a URL.
+/// One hashed setting: a whole argument, or a part of one, such as the host in a URL.
 pub(super) struct Fact {
+    /// The path of the argument that contains the setting.
     pub(super) path: Path,
     pub(super) kind: Kind,
+    /// Whether the argument is ephemeral, so that the plan does not store its value.
     pub(super) is_ephemeral: bool,
     /// The values of the setting, which must not be stored. There are several if it occurs in several elements of a set.
     pub(super) texts: Vec<String>,
+    /// A keyed hash of `texts`, which the plan stores in their place.
     pub(super) hash: String,
 }
 
 /// The evaluated arguments of one block, divided into settings.
 #[derive(Default)]
 pub(super) struct Facts {
-    /// The settings with known values, by a keyed hash of their position in the arguments. The position is hashed
-    /// because it can be secret too.
+    /// The hashed settings, by ID. An *ID* is a keyed hash of the setting's position in the arguments. The position is
+    /// hashed because it can be secret too, for example a key in a JSON document.
     pub(super) known: BTreeMap<String, Fact>,
+    /// The arguments whose values are not known yet.
     pub(super) unknown: Vec<Path>,
-    /// The arguments that are or contain credentials.
+    /// The arguments that are or contain credentials. `bind` uses them to recognize a user name that a data source
+    /// issues together with its password.
     pub(super) credentials: Vec<Path>,
 }
 
 impl Facts {
     /// Divides the arguments of a block into settings, and hashes those that can be bound.
     ///
-    /// Of an ephemeral value, only a recognizable destination counts, because the rest may rotate. The same holds for the
-    /// arguments of a read, which often include a session or a version, unless they select what it reads.
+    /// Credentials, and the values that are renewed with them, are never hashed. Destinations, which are locations and
+    /// roles, are always hashed. Any other setting is hashed only if its argument is expected to be the same during the
+    /// apply:
+    ///
+    /// - An ephemeral argument is not, because its value may rotate.
+    /// - Any other argument of a provider is.
+    /// - The arguments of a read often include a session or a version. Only those that select the object to read, such
+    ///   as `name` or `path`, are expected to be the same.
     pub(super) fn of(block: &Block, arguments: &Value, keys: &WorkspaceKeys) -> Self {
         let hash = |json: serde_json::Value| format!("{:.32}", keys.keyed_hash(json.to_string().as_bytes()));
         let mut facts = Self::default();
         for argument in of_arguments(arguments) {
             let path = argument.path;
             let is_ephemeral = argument.marks.contains(Mark::Ephemeral);
-            let is_wholly_bound =
-                !is_ephemeral && (matches!(block, Block::Provider(_)) || is_selector(&path.to_string()));
+            let is_provider = matches!(block, Block::Provider(_));
+            let is_stable = !is_ephemeral && (is_provider || is_selector(&path.to_string()));
             let Some(parts) = argument.parts else {
                 facts.unknown.push(path);
                 continue;
@@ -52,7 +80,9 @@ impl Facts {
                     if part.kind == Kind::Credential {
                         facts.credentials.push(path.clone());
                     }
-                } else if is_wholly_bound || part.kind.is_destination() {
+                } else if is_stable || part.kind.is_destination() {
+                    // The position has three levels: the argument's path, the names inside an element of a set
+                    // (`member`), and the place inside the text (`field`).
                     let id = hash(json!(["place", path.to_string(), argument.member, part.field]));
                     let fact = facts.known.entry(id).or_insert_with(|| Fact {
                         path: path.clone(),
@@ -66,6 +96,7 @@ impl Facts {
             }
         }
 
+        // The elements of a set share an ID, so a value can be hashed only after all of them have been collected.
         for fact in facts.known.values_mut() {
             fact.texts.sort();
             fact.hash = hash(json!(["argument", fact.texts]));
@@ -73,6 +104,7 @@ impl Facts {
         facts
     }
 
+    /// The hash of the value of the setting with this ID, or `None` if the block has no such hashed setting.
     pub(super) fn hash(&self, id: &str) -> Option<&str> {
         self.known.get(id).map(|fact| fact.hash.as_str())
     }

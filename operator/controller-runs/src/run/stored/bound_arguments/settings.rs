@@ -1,4 +1,11 @@
 //! The bound settings of a plan, and their comparisons. The plan's notes store them, so these types are a stored format.
+//!
+//! A provider setting is *bound* if the approval fixes its value, and the plan stores only a keyed hash of it. `bind`
+//! creates these types. The apply checks its providers with [`BoundDestinations::contradictions`], and selects their
+//! arguments with [`BoundDestinations::combine`]. The other comparisons are between two plans.
+//!
+//! A *block* is a provider configuration or a *read*, which is a data source or an ephemeral resource that supplies a
+//! provider's arguments.
 
 use std::{
     cell::LazyCell,
@@ -220,6 +227,8 @@ impl BoundDestinations {
         };
         let facts = Facts::of(block, arguments, keys);
 
+        // A block contradicts the plan if a compared setting has changed or is gone, or if it has a new setting in an
+        // argument that is not exempt from binding.
         let changed = bound.settings.iter().filter(|(id, setting)| {
             setting.rule == Rule::Compared
                 && facts.hash(id) != Some(&setting.hash)

@@ -168,6 +168,9 @@ fn moves(tree: &Tree) -> BTreeSet<[String; 2]> {
 }
 
 /// The address from which a move takes objects to `address`.
+///
+/// For example, after a move from `module.old` to `module.new`, the former address of `module.new.aws_vpc.a` is
+/// `module.old.aws_vpc.a`.
 fn before_move(address: &str, from: &str, to: &str) -> Option<String> {
     // A move from a module to its parent would match its own result, and yield ever longer addresses.
     if below(from, to).is_some() && below(address, from).is_some() {

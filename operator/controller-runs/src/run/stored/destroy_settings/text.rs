@@ -1,4 +1,8 @@
 //! Finds destroy settings in the text of a configuration that does not load. Pure.
+//!
+//! A *destroy setting* is one of [`SETTINGS`]. If a Workspace with an invalid source is deleted, the destroy uses the
+//! last applied configuration, and must stop if the source has added such a setting since then. The module tree of an
+//! invalid source is incomplete, so this module searches its lines for *mentions* of the settings instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 
