@@ -1,6 +1,9 @@
 //! Implements [`Checker`] with Jobs, by taking each rule through the steps that the crate's documentation lists.
 //!
 //! The process holds nothing that a restart could lose, except the order of the queue.
+//!
+//! A *scope* is a Workspace or one of its previews. An *attempt* is one Job of a check, and the *export* is the masked
+//! plan that it reads. To *seal* a result is to add the keyed hash that authenticates it; see `identity`.
 
 use std::{sync::Arc, time::Duration};
 

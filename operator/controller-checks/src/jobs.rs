@@ -9,6 +9,10 @@
 //! If the claims exceed the limit, they are *contested*: the later ones withdraw by deleting their Jobs, and the
 //! earlier ones list again in a later call. An earlier claim cannot start immediately, because its rival may have
 //! listed the Jobs before this claim existed.
+//!
+//! An *attempt* is one execution of a PlanPolicy rule's check, and `checker` calls [`Jobs::advance`] until it has
+//! ended. Its Secret holds the rule's files and variables, and a single-use *ticket* with which the Pod fetches the
+//! plan.
 
 use std::sync::Arc;
 

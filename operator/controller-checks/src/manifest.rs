@@ -1,4 +1,8 @@
 //! Builds the Job and the Secret of an attempt. Pure.
+//!
+//! An *attempt* is one execution of a PlanPolicy rule's check. Its Pod has two containers. The init container exchanges
+//! a single-use *ticket* for the plan (see [`crate::transfer`]), and the *tool*, which is the rule's image, then
+//! examines it.
 
 use std::time::Duration;
 

@@ -1,4 +1,8 @@
 //! How the result of a check changes with each observation, and when the next attempt is due. Pure.
+//!
+//! A check runs in *attempts*, each of which is a Job. An attempt that passes or matches ends the check, and an
+//! inconclusive one is repeated with a backoff. `checker` calls [`update`] with what `jobs` has observed, and then
+//! *seals* the result with a keyed hash. The *export* is the stored copy of the plan that the check reads.
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! Resolves a Workspace manifest without a cluster, using the same rules as the controller.
+//!
+//! `ashlar plan -f` uses this to plan a manifest locally. The [`Preview`] here is unrelated to the preview of a pull
+//! request.
 
 use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc};
 

@@ -1,4 +1,7 @@
 //! The operator's side of a transfer: redeems a ticket and sends its plan. A request without a genuine ticket causes no API request.
+//!
+//! The init container of a check's Pod calls this endpoint; [`super`] describes the protocol. A *ticket* permits one
+//! Pod to fetch one plan. To *redeem* it is to record that Pod's random ID on the Secret of the check's Job.
 
 use std::{sync::Arc, time::Duration};
 

@@ -1,4 +1,8 @@
 //! Tickets, and the messages that are encrypted with their keys.
+//!
+//! A *ticket* permits the Pod of a check to fetch one plan. It has *claims*, which name the Job and the plan, and keys
+//! that are derived from those claims and the operator's key. The Pod sends the claims, and a random ID that it has
+//! encrypted. The operator derives the keys again, so it can decrypt the ID only if the claims are unchanged.
 
 use ashlar_controller_model::{gate::check::CheckScope, kubernetes::workspace_ref::WorkspaceRef};
 use ashlar_store::kube::{OperatorKey, WorkspaceKeys};

@@ -1,4 +1,8 @@
 //! Updates the records of all selected Workspaces, and queues their messages in the same status. Pure.
+//!
+//! The worker calls [`Tracker::observe`] in each update of a Notifier. A *record* says what was last reported about one
+//! Workspace, and is a line of `status.workspaces`. A *transition* is a difference between that record and the
+//! Workspace's current facts; see `transitions`. Its messages wait in `status.outbox` until they are sent.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,10 @@
 //! Compares the facts about one Workspace with its record, and decides which messages are due. Pure.
 //!
 //! The records make each message appear once. A grace period delays the message about a condition that often ends by itself.
+//!
+//! The *facts* are what the Workspace's status shows now (see `facts`), and the *record* has hashes of what was last
+//! reported about it (see `record`). `tracker` calls [`Comparison::compare`] for each Workspace, and stores the new
+//! record together with the messages.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -222,7 +226,8 @@ impl Comparison<'_> {
         let record = &mut next.record;
         let attempt = self.facts.last_attempt;
         // In the record of an earlier release, `uncertain_attempt` is zero.
-        let is_same_apply = self.facts.is_after_operation || [0, attempt].contains(&record.uncertain_attempt);
+        let is_same_or_unknown_attempt = [0, attempt].contains(&record.uncertain_attempt);
+        let is_same_apply = self.facts.is_after_operation || is_same_or_unknown_attempt;
         let is_being_resolved = is_same_apply && count < record.uncertain_count;
         if hash != record.uncertain && !is_being_resolved {
             next.messages.push(Notification {

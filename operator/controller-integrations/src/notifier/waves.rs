@@ -3,6 +3,10 @@
 //! A *wave* has the Workspaces that become busy together, and the dependents that follow them. It ends when all of them are
 //! idle. Unrelated work that starts later forms another wave, so neither delays the other's messages.
 //! Waves are not stored: after a restart, all busy Workspaces form one.
+//!
+//! `batch` uses the waves to combine chat messages into summaries. For example, a commit that makes 50 Workspaces plan
+//! starts one wave. Each leaves it [`GAP`] after it has become idle, and the held messages are due when the last has
+//! left.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,8 @@
 //! Reads a Notifier and its inputs, writes its status, and sends its requests.
+//!
+//! [`Worker::update`] runs whenever an input changes or a timer is due. The `Tracker` queues messages in the status,
+//! and the `Sender` *claims* the next ones by marking them with this task's ID. An *attempt*, which is one HTTP
+//! request, starts only after that claim is stored, so that no other replica sends the same messages meanwhile.
 
 use std::{collections::BTreeSet, future::pending, sync::Arc, time::Duration};
 

@@ -13,6 +13,8 @@
 //! `CHANGE`, `UPSTREAMS`, `FILES` and the digit are the fields of [`Selection`]. `.all` stands for
 //! [`PreviewBasis::is_complete`], and `DRIFT` has the three flags of [`DriftKind`]. A `FACT` is the name of a
 //! [`Caveat`], or `outputs=FLAGS:HASH` for [`ChangedOutputs`].
+//!
+//! An *entry* is the preview of one proposed change for one Workspace, in the change's status.
 
 use std::{collections::BTreeSet, fmt};
 

@@ -2,6 +2,10 @@
 //!
 //! An *export* is the stored copy of a plan that its checks read. The checker deletes a preview's export when all its
 //! checks have passed or matched, so a check that is edited later needs a new preview.
+//!
+//! An *entry* is the preview of one proposed change for one Workspace, in the change's status. Its *basis* identifies
+//! the inputs of that preview. `tracker` gets each request from [`CheckedPlans::due_request`], and passes the checker's
+//! answer to [`CheckedPlans::update`].
 
 use std::collections::BTreeMap;
 

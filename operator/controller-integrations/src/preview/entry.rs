@@ -1,4 +1,8 @@
 //! Records the result of a preview in a Workspace's entry in the status of a change. Pure.
+//!
+//! A *change* is a proposed change, such as a pull request. It has one *entry* for each Workspace that it could affect.
+//! [`reset`] makes an outdated entry pending, and [`record`] fills it in when its preview has ended. The entry's
+//! *basis* holds hashes of the preview's inputs, and *caveats* that limit its result; see [`super::basis`].
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! What a current entry proves about a change. Pure.
+//!
+//! An *entry* is the preview of one proposed change for one Workspace, in the change's status. It is *current* if the
+//! preview's inputs have not changed. The findings determine the result of a pull request's commit status.
 
 use ashlar_api::{PreviewPhase, WorkspacePreview};
 

@@ -2,6 +2,11 @@
 //!
 //! A [`Listing`] names the Workspaces that a change could affect, and has the inputs from which their
 //! entries must be computed.
+//!
+//! An *entry* is the preview of one proposed change for one Workspace, in the change's status. It is outdated if its
+//! *basis*, which holds hashes of its inputs, differs from the expected one. A *dependent* reads the outputs of an
+//! *upstream* Workspace, so its inputs include a [`Supply`]: the current outputs, or those that the upstream's preview
+//! has planned.
 
 use std::collections::BTreeMap;
 

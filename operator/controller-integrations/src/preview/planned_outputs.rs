@@ -1,6 +1,10 @@
 //! Retains the encrypted outputs of upstream previews for their dependents. Pure.
 //!
 //! They exist only in this process, so no edit of an object can supply a value. `listing` repeats a preview whose outputs are gone.
+//!
+//! A *dependent* reads the outputs of an *upstream* Workspace, and can be previewed with the values that the upstream's
+//! preview has planned. They are stored under the *basis* of that preview, which identifies its inputs, so that
+//! outdated values are never found.
 
 use std::collections::BTreeMap;
 

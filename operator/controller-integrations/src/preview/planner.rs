@@ -1,4 +1,8 @@
 //! Plans the files of a proposed change for one Workspace. The caller finds those files, and decides whether they need a plan.
+//!
+//! For a pull request, the caller is `repository::compare`. It calls [`Planner::read_proposal`], [`Planner::load`],
+//! [`Planner::admit`] and [`Planner::run`] in that order. A `Proposal` holds the Workspace's resolved inputs, and
+//! builds the request of the run.
 
 use std::{pin::pin, sync::Arc};
 

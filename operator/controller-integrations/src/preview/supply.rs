@@ -1,5 +1,9 @@
 //! Decides which outputs each dependent is previewed with: the current or the planned ones of its
 //! upstream Workspaces. Pure.
+//!
+//! A *dependent* reads outputs of an *upstream* Workspace. For example, if a pull request changes the output `vpc_id`
+//! of `network`, the dependent `app` waits for the preview of `network`, and is then previewed with the new value. The
+//! supply is part of the dependent's *basis*, the hashes of its inputs, so another supply repeats its preview.
 
 use std::collections::BTreeMap;
 

@@ -3,6 +3,9 @@
 //! The entries are stored in the change's status. The tracker has what a restart may lose: which previews are running, their
 //! planned outputs, and the plans that are being checked. For a change that is merged or closed, the caller passes an empty
 //! list of entries, which makes all of its work outdated.
+//!
+//! An *entry* is the preview of one proposed change for one Workspace, in the change's status. Its *basis* identifies
+//! the inputs of that preview, so a result counts only if the entry still has the basis with which the preview started.
 
 use std::collections::{BTreeMap, BTreeSet};
 

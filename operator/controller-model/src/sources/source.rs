@@ -1,4 +1,7 @@
 //! A source that must be fetched: where it is, how to authenticate, and what is already pinned.
+//!
+//! The reconciler builds a [`FetchRequest`], and a run executes it. A *pin* records the revision that an earlier fetch
+//! selected for a remote module, so that later fetches use the same one.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

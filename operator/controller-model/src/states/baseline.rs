@@ -99,6 +99,9 @@ impl Baseline {
     }
 
     /// Records the source of a normal plan. `limits` is `None` if the plan has no targets or exclusions.
+    ///
+    /// For example, after a plan from Git, `is_from_flux` is false. A plan from Flux with targets leaves it false, and
+    /// only records its `flux_limits`. The first plan from Flux without targets or exclusions sets it to true.
     pub fn set_source(&mut self, is_from_flux: bool, limits: Option<String>) {
         // A limited plan from Flux does not complete the switch from another source.
         if !is_from_flux || limits.is_none() {

@@ -1,4 +1,7 @@
 //! Writes the comment and the commit statuses of one pull request.
+//!
+//! `decide::report` has already determined what to post. The PullRequest's status stores a hash of the posted comment
+//! and one of the posted statuses, so that unchanged content is not posted again. This module updates those hashes.
 
 use std::time::Duration;
 

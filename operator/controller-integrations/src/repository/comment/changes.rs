@@ -1,4 +1,9 @@
 //! The sections of a comment that list the changes. Only a detailed comment shows their attributes.
+//!
+//! A *row* is one list item, which combines similar changes across Workspaces, and an *outlier* is a change that is
+//! unlike the others of its resource block. The rows come from each Workspace's *extract*, the bounded part of its
+//! diff. If an extract is missing or incomplete, the Workspace's *entry* in the PullRequest's status still lists its
+//! destructions.
 
 use std::collections::BTreeSet;
 

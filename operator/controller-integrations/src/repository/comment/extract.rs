@@ -1,4 +1,8 @@
 //! Reduces a Workspace's diff to an *extract*: the part, of bounded size, that a comment can use.
+//!
+//! `ChangeList` has already divided the diff into *groups* of equal or similar changes, and marked as *outliers* those
+//! that are unlike the others of their resource block. `rows` uses the hashes in an extract to compare groups across
+//! Workspaces.
 
 use std::{
     collections::BTreeMap,

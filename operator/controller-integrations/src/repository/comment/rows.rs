@@ -1,4 +1,11 @@
 //! Combines the groups of changes across Workspaces into rows, and finds the outliers among them.
+//!
+//! A *group* is a set of equal or similar changes in one Workspace's plan, and a *row* is one list item of the comment.
+//! An *outlier* is a row that is unlike the others of its resource block, and that a reviewer should therefore see
+//! early.
+//!
+//! [`rows`] sorts the groups by block and action, and then into *families* that change the same attributes. [`split`]
+//! divides each family into rows by its values, and [`mark_outliers`] compares the rows of one block and action.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,8 @@
 //! Orders and counts the previews of a pull request.
+//!
+//! The counts form the comment's headline and the description of the commit status, such as "1 Workspace failed, 2 with
+//! changes; 3 resources to destroy". An *entry* is the preview for one Workspace, and the *omissions* are the
+//! Workspaces that the merge may change without a preview.
 
 use ashlar_api::{PreviewPhase, WorkspacePreview};
 

@@ -1,4 +1,8 @@
 //! Determines whether a merge changes the files of one Workspace.
+//!
+//! This decides whether a pull request needs a plan for the Workspace. To *load* a tree is to select the files that the
+//! Workspace's configuration uses in it, and to hash them. [`compare`] tries the cheapest proof of equality first: the
+//! digests of earlier loads, then the digest in the Workspace's status, and finally a load of both trees.
 
 use ashlar_controller_model::sources::source::LoadedFiles;
 use ashlar_controller_reconciler::workspace::proposal::Proposal;

@@ -1,4 +1,11 @@
 //! Finds the Workspaces that a merge may change, although the report on its pull request does not cover them.
+//!
+//! These are the *omissions*, which the comment lists under "Not covered". They include Workspaces that use the
+//! repository without previews, and those that read changed outputs without a preview of the new values. For example,
+//! if the pull request changes an output of `network`, and `app` reads it from a Secret, `app` is an omission.
+//!
+//! An *entry* is the preview of one pull request for one Workspace. The *targets* are the Workspaces that the
+//! Repository previews.
 
 use std::collections::{BTreeMap, BTreeSet};
 

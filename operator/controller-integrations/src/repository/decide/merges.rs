@@ -1,4 +1,7 @@
 //! Follows the Workspaces of each merged pull request until they have applied it.
+//!
+//! An *entry* is the preview of one pull request for one Workspace. After the merge, it gets an *outcome*, such as
+//! `Applied` or `AwaitingApproval`, which the comment shows. `model::outcome` derives it from the Workspace's status.
 
 use ashlar_api::MergePhase;
 

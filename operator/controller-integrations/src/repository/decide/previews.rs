@@ -1,4 +1,8 @@
 //! Keeps one entry for each Workspace that a pull request could affect, and decides which previews start and stop.
+//!
+//! An *entry* is the preview of one pull request for one Workspace. A *listing* names the Workspaces that need an
+//! entry, with their current inputs. A *tracker* knows which previews and checks of a pull request are in progress.
+//! [`super::decide`] calls these functions in every step of the Repository's task.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,9 @@
 //! Decides when a pull request is reported on the Git host, and with which comment and commit statuses.
 //!
 //! Neither can approve a plan, because users with write access can forge them.
+//!
+//! A *report* is the comment together with the commit statuses. The PullRequest's status stores hashes of what was last
+//! posted, and a part is posted again if its hash would differ. Each step of the task posts at most one report.
 
 use std::time::Duration;
 

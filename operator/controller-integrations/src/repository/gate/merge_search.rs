@@ -6,6 +6,10 @@
 //!
 //! Hosts order pull requests by their last update, which is never before the merge, and which any comment moves. The search
 //! therefore ends only at an update that precedes a merge that the Workspace has applied.
+//!
+//! [`Search`] reads the closed pull requests page by page, latest update first, and checks the merges of each page. If
+//! it needed several pages, it finally reads the first one again, because an update during the search moves a pull
+//! request there.
 
 use ashlar_api::PullRequestState;
 use ashlar_clock::Instant;
@@ -90,6 +94,8 @@ impl Search {
             return Ok(None);
         }
 
+        // The current page is checked. Later pages have only older updates, so they can have an unapplied merge only if
+        // this page does not yet reach back before the latest applied one.
         let needs_next_page =
             self.has_applied_revision && self.has_more && !precedes(self.oldest_update, self.applied_until);
         if self.is_first_page_reread || (self.pages_read == 1 && !needs_next_page) {

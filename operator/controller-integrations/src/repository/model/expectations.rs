@@ -1,4 +1,8 @@
 //! What the entries of each pull request must describe, given the current Workspaces and policies.
+//!
+//! An *entry* is the preview of one pull request for one Workspace. Its *basis* holds hashes of the inputs from which
+//! it was computed. In each step, the task hashes the current inputs here, and `decide` resets the entries whose basis
+//! differs.
 
 use std::collections::BTreeMap;
 

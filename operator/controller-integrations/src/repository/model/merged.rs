@@ -1,4 +1,8 @@
 //! Corrects the entries of a pull request at its merge, and selects those that await an outcome.
+//!
+//! An *entry* is the preview of one pull request for one Workspace. When a preview is repeated, its plan moves to the
+//! entry's `earlier_plans`. An *outcome* describes what the Workspace has done with the merge. `transition` corrects
+//! the entries when a poll first reports the merge.
 
 use ashlar_api::{PreviewPhase, PullRequestStatus, WorkspacePreview};
 

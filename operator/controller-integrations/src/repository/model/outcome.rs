@@ -1,4 +1,8 @@
 //! Describes what a Workspace has done with a merge. A message names reasons, but quotes no error, because a comment can be public.
+//!
+//! The *outcome* is stored in the Workspace's *entry*, which is its preview in the PullRequest's status. Two steps of
+//! the Repository's task call [`Merge::outcome`]: `observe` to learn which facts it must still read, and `decide` to
+//! record the result.
 
 use std::collections::BTreeSet;
 

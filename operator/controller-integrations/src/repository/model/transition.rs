@@ -1,4 +1,8 @@
 //! Records what the host reports about one pull request: a push, another target, a close, a reopening or the merge.
+//!
+//! A *report* here is the host's description of the pull request, as a poll receives it. `observe::host_report` makes
+//! the requests, and calls `begin_comparison`, `end_comparison` and `record_report` in that order. The *comparison* is
+//! the request for the merge base, which is skipped if the known one is still valid.
 
 use std::collections::BTreeSet;
 

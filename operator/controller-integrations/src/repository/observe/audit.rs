@@ -1,4 +1,7 @@
 //! Notices what no listing of pull requests shows: a report that another user has changed, a new pipeline, and the merge queue.
+//!
+//! A *report* is the comment and the commit statuses that the task has posted. An *audit* reads one of them back from
+//! the host. If it differs, the audit clears its stored hash, and `decide` then posts it again.
 
 use std::time::Duration;
 

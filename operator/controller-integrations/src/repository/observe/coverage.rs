@@ -1,6 +1,9 @@
 //! Reads how the Workspaces depend on each other, so that a report can name those that it does not cover.
 //!
 //! It follows a dependency into another namespace only where `spec.outputs.shareWith` allows the dependent to read it.
+//!
+//! A *report* is the comment and the commit statuses of a pull request. Its *omissions* are the Workspaces that the
+//! merge may change without a preview, which `decide::coverage` derives from the links that are read here.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,6 @@
 //! Reads what the gate would consider after a merge: the policies, and each previewed Workspace's approvals and dependencies.
+//!
+//! `decide::forecasts` turns these facts into a *forecast*: the obstacles that a previewed plan would meet at the gate.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

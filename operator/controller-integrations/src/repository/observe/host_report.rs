@@ -1,4 +1,8 @@
 //! Takes in the host's report of one pull request, and makes the requests that must precede recording it.
+//!
+//! A *report* here is the host's description of the pull request, which `poll` passes to [`Recorder::record`]. Most of
+//! the requests enforce one rule: an approval or a review from before a pull request was closed must not count after it
+//! is reopened and merged. To *withdraw* an approval is to delete its PlanApproval.
 
 use ashlar_api::{CHECK_SOURCE, GitProvider, PullRequestState, RepositorySpec, WorkspaceKey};
 use ashlar_clock::Instant;

@@ -1,4 +1,8 @@
 //! Reads how far the Workspaces of each merged pull request are. `model::outcome` says which facts an outcome needs.
+//!
+//! An *outcome* describes what a Workspace has done with a merge. Its facts cost requests, so this module first tries
+//! to compute the outcome without them, and reads only the fact that the attempt reports as missing. `decide` then
+//! computes the outcome again, and records it.
 
 use std::collections::BTreeMap;
 

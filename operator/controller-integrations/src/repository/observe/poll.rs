@@ -1,4 +1,8 @@
 //! Brings the PullRequests up to date with the Git host.
+//!
+//! A poll lists the open pull requests, updates those that are *tracked* because they have a PullRequest object, and
+//! creates objects for new ones. A *report* here is the host's description of one pull request. The *targets* are the
+//! Workspaces that the Repository previews, and a *place* is one of the `spec.pullRequests.maxOpen` slots.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 

@@ -1,4 +1,7 @@
 //! What validation has found in an object, and the status and event that follow from it. Pure.
+//!
+//! The objects are PlanPolicies, provider configurations, and PlanApprovals whose Workspace does not exist. The parent
+//! module reads them, and writes the status that is computed here.
 
 use std::collections::BTreeMap;
 
