@@ -1,4 +1,8 @@
 //! Reads, locks and saves a state in a local file or in a cluster.
+//!
+//! The commands that inspect or edit a state without planning use this module, such as `state mv` and `taint`. Commands
+//! that plan a directory lock its state through `local::session` instead. A `Slot` names the Secret and the Lease of
+//! one state in a cluster.
 
 use std::{path::Path, time::Duration};
 

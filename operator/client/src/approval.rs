@@ -1,4 +1,6 @@
 //! Builds and creates PlanApprovals.
+//!
+//! A PlanApproval records one user's approval or rejection of the plan with a given digest.
 
 use std::collections::BTreeMap;
 

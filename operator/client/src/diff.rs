@@ -1,4 +1,7 @@
 //! Reads a diff from Plan objects, and verifies it.
+//!
+//! The operator publishes a plan's masked diff in one or more Plan objects, and puts their name and checksum in the
+//! status as a `PlanRef`. A Plan object could be replaced later, so a diff is shown only if it matches that reference.
 
 use anyhow::{Context, anyhow};
 use ashlar_api::{Plan, PlanDiff, PlanRef};

@@ -1,4 +1,8 @@
 //! The random ID and hash key from which a directory's plan digests are derived. Only the owner can read their file.
+//!
+//! In a cluster, a digest depends on the Workspace's UID and on a secret key. A directory has neither, so `Session`
+//! generates both on first use. `plan` and a later `apply --approve DIGEST` in the same directory then compute the same
+//! digest for the same plan.
 
 use std::path::Path;
 

@@ -31,7 +31,8 @@ pub(crate) struct Header {
     /// The digest of the last plan whose apply started.
     #[serde(rename = "begun")]
     last_started: Option<String>,
-    /// The action and address of each uncertain change.
+    /// The action and address of each *uncertain change*: one that an interrupted run started, and whose outcome is
+    /// unknown.
     uncertain: Vec<(String, String)>,
     /// The root module's directory.
     #[serde(default, rename = "folder")]

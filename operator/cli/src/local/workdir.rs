@@ -83,6 +83,7 @@ pub(crate) fn settings(
         credentials: None,
         pinned_versions: Default::default(),
         allowed_providers: Default::default(),
+        // Provider processes are not reused: each run starts and stops its own.
         warm: None,
         sidecars: Arc::new(reattached_providers()?),
         turns: Default::default(),

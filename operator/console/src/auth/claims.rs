@@ -1,4 +1,7 @@
 //! Derives a Kubernetes user from the claims of a verified ID token, for a read-only console. Pure.
+//!
+//! A console is read-only if the API server does not trust the issuer. The API server then cannot identify the user
+//! from the token, so the console derives the name and groups for its SubjectAccessReviews itself.
 
 use serde_json::Value as Json;
 

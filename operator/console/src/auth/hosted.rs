@@ -1,4 +1,9 @@
 //! Sessions of the hosted console. A session is an encrypted cookie, so any replica can serve it.
+//!
+//! A browser without a session is sent to the OIDC issuer by `start_sign_in`, and returns to `finish_sign_in`, which
+//! sets the cookie. For each later request, `Hosted::visitor` decrypts the cookie and refreshes an expired token.
+//! Requests to the API server normally carry the user's ID token. A *read-only* console uses its own ServiceAccount
+//! instead, and checks the user's permissions with SubjectAccessReviews.
 
 use std::{io::ErrorKind, sync::Arc};
 

@@ -1,4 +1,8 @@
 //! Authorizes each request of a read-only console as the API server would for the user.
+//!
+//! Such a console sends requests with its own ServiceAccount, which may read more than the user may. `Access` therefore
+//! translates each request into RBAC attributes, and sends it only after a SubjectAccessReview has allowed it for the
+//! user.
 
 use axum::http::{Method, Uri};
 use k8s_openapi::api::authorization::v1::{ResourceAttributes, SubjectAccessReview, SubjectAccessReviewSpec};

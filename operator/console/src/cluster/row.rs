@@ -1,4 +1,7 @@
 //! Reduces Workspaces and Runs to rows while they are decoded, so that a watch of thousands needs little memory.
+//!
+//! `fleet` watches [`Summarized`] in place of the real type. It requests the same API resource, but its `Deserialize`
+//! retains only the [`Row`] that a list page shows.
 
 use std::{borrow::Cow, cmp::Reverse, fmt::Debug, sync::Arc};
 

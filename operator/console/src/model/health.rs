@@ -1,4 +1,7 @@
 //! The one word with which the console summarizes a Workspace, and the reason and message that explain it.
+//!
+//! That word is the *health*. The lists filter by it, and the inbox groups by it. `Uncertain` means that a run was
+//! interrupted, and that the outcome of some of its changes is unknown.
 
 use ashlar_api::{ApprovalState, Obstacle, ObstacleEffect, Reason, Remover, Workspace};
 use ashlar_status::{ReasonClass, StatusView, Veto, Wait};

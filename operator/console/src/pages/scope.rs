@@ -1,4 +1,8 @@
 //! Finds the namespaces in which a user may list Workspaces. Kubernetes has no request for that.
+//!
+//! Without a selected namespace, a list covers those in `--namespaces`, or else the whole cluster if the user may list
+//! it. Failing that, the console tries each namespace that it knows of: those that the browser has opened before, that
+//! of the kubeconfig, and those that the user can list. A *fleet* is the watch that supplies the rows of one namespace.
 
 use std::collections::BTreeSet;
 

@@ -97,6 +97,7 @@ pub(crate) async fn run(args: &ApplyArgs, printer: &Printer) -> anyhow::Result<E
         acknowledge_uncertain(args, &recovered, &prepared.plan, &store)
             .await
             .map_err(printer.reporter())?;
+        // Record that this plan's apply has started. Later digests cover that record, so the approval is consumed.
         store.begin(digest).await.map_err(printer.reporter())?;
         if !wants_apply {
             // No apply follows, so the state must be saved here.
@@ -204,6 +205,7 @@ async fn create_plan(
     if let Some(prepared) = &result.prepared {
         let is_own_digest = |digest: &String| *digest == session.digest(prepared, recovered);
         let is_approved = args.auto_approve || args.approve.as_ref().is_some_and(is_own_digest);
+        // An empty plan needs an approval only to acknowledge uncertain changes.
         let applies_without_prompt = if prepared.plan.wants_apply() {
             is_approved
         } else {

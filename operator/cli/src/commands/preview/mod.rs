@@ -93,6 +93,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         options: preview.options().clone(),
         state,
         folder: root.clone(),
+        // File access is confined to the copy of the source, and `held` describes which parts of the source it has.
         confines: Some(workdir),
         held: source_view.into_iter().map(Into::into).collect(),
         upgrade: args.run.download.upgrade,

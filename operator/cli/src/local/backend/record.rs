@@ -2,6 +2,9 @@
 //!
 //! Read-only commands do not write Ashlar's record. Terraform's is never written.
 //!
+//! The parent module compares both records with the current `backend` block. A difference can mean that the state is
+//! still at its old path, and that a plan would start from an empty one.
+//!
 //! Behavior reference: Terraform `internal/command/workdir/backend_state.go`.
 
 use std::path::{Path, PathBuf};

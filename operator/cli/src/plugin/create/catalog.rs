@@ -1,4 +1,8 @@
 //! Lists the variable files and backend files of a repository, and determines the modules that each may belong to.
+//!
+//! A repository does not declare which `-var-file` and `-backend-config` options a module is run with, so `create`
+//! infers them from the files' paths and contents. This is the first step. It yields the *candidates* of a module,
+//! which `label` and `pairing` then group into environments such as `prod` and `dev`.
 
 use std::{
     cell::OnceCell,
@@ -23,6 +27,7 @@ pub(super) enum Relation {
     General,
     /// The file is outside the module, but its path names the module.
     Named,
+    /// The file is in the module's directory, or below it.
     Inside,
 }
 
@@ -211,6 +216,7 @@ fn named_modules(file: &str, owner: &str, by_name: &BTreeMap<Vec<String>, Vec<&s
         .split('/')
         .map(words)
         .collect();
+    // Add each prefix and suffix of the file's name: `network-prod` gives `network`, `prod` and `network prod`.
     for length in 1..=stem.len() {
         names.extend([stem[..length].to_vec(), stem[stem.len() - length..].to_vec()]);
     }
@@ -221,6 +227,7 @@ fn named_modules(file: &str, owner: &str, by_name: &BTreeMap<Vec<String>, Vec<&s
         .iter()
         .filter(|name| !is_listed("common global shared terraform", &name.join("-")))
     {
+        // `by_name` has the paths of all modules, by the words of their directory's name.
         for module in by_name.get(name).into_iter().flatten() {
             let is_library = module.split('/').any(|directory| directory.ends_with("modules"));
             if !is_library && !ancestors(file).any(|path| path == *module) {

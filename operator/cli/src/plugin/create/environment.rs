@@ -1,4 +1,9 @@
 //! Selects the variable files, backend settings and Terraform workspace. If there is a choice, the user must make it.
+//!
+//! Together they form an *environment*, which selects one state of a module. `create` calls [`Environment::select`] for
+//! a single root module. It starts from the options, and adds only the files that are unambiguous. `catalog` supplies
+//! the *candidates*, which are the files that the module may use. A *pairing* is a group of candidates whose names
+//! suggest one environment.
 
 use std::collections::BTreeSet;
 
@@ -108,6 +113,7 @@ impl Environment {
         let workspace = &self.terraform_workspace;
         let has_options =
             !self.variable_files.is_empty() || !self.backend.files.is_empty() || workspace.is_some();
+        // A pairing matches if it agrees with every option that was given. Only a single match is used.
         let is_named = |pairing: &&Pairing| {
             (self.variable_files.is_empty() || pairing.variable_files == self.variable_files)
                 && (self.backend.files.is_empty() || pairing.backend_files == self.backend.files)

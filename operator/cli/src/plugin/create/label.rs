@@ -3,6 +3,9 @@
 //! The *label* of a file is the words of its path that are neither generic nor part of the module's path: `vars/prod-eu.tfvars`
 //! has the label `prod eu`. A *layer* is a file that several environments share, such as `prod/common.tfvars`. Its label lacks
 //! the last word, and it applies to every environment whose label includes the rest.
+//!
+//! For example, `prod/common.tfvars` is a layer with the label `prod`, so it applies to both `prod eu` and `prod us`.
+//! `catalog` finds the candidate files, and `pairing` groups them into environments by these labels.
 
 use std::collections::BTreeSet;
 
@@ -44,6 +47,7 @@ impl Labelled<'_> {
     /// Whether a file such as `shared.tfvars` is for several environments, and not for one with that name.
     fn is_shared(&self, subject: &Subject, files: &[Self]) -> bool {
         let own = self.candidate;
+        // A file is sufficient if it alone sets every required variable that has no value yet.
         let is_sufficient = |file: &Candidate| {
             !subject.unset.is_empty() && subject.unset.iter().all(|name| file.names.contains(name))
         };
@@ -104,6 +108,9 @@ impl Labelled<'_> {
 
         let own = &self.candidate.names;
         let other = &seed.candidate.names;
+        // There are two ways to be related. With nested labels, such as `prod` and `prod secrets`, the files must set
+        // different variables, unless the seed is known to be an environment. Otherwise this file must have a name such
+        // as `shared`, and set a variable that the seed does not.
         let is_related = if self.is_nested(seed) {
             own.is_disjoint(other) || seed.has_own_state(subject, files)
         } else {

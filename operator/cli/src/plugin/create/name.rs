@@ -1,5 +1,8 @@
 //! Derives the default name of a Workspace. Each stack needs its own name, because a manifest with the same name would replace
 //! the Workspace of another stack.
+//!
+//! A *stack* is one state of a root module or Terragrunt unit. For example, the module `stacks/network` with the
+//! variable file `vars/prod.tfvars` is named `network-prod`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

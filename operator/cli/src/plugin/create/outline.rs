@@ -1,4 +1,7 @@
 //! Summarizes any directory with configuration files, even invalid ones.
+//!
+//! `create` uses an outline where it does not need a complete `RootModule`: to distinguish root modules from child
+//! modules, and to find what the local child modules of a root module need.
 
 use std::collections::BTreeSet;
 

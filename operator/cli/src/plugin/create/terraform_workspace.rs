@@ -1,4 +1,7 @@
 //! Finds the signs that a module has several Terraform workspaces. `spec.terraformWorkspace` cannot be corrected later.
+//!
+//! `create` turns a sign into a note that asks for `--terraform-workspace`. With `--recursive`, it may guess the
+//! workspace from the name of the environment instead.
 
 use std::{env, fs};
 

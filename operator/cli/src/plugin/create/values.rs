@@ -1,4 +1,7 @@
 //! Reads variable files and backend files.
+//!
+//! `create` never copies these values into the Workspace, which only names the files. It reads them to learn which
+//! variables are still unset, and which state the backend selects.
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -1,4 +1,8 @@
 //! `kubectl ashlar handover`: ends the deletion of a Workspace without a destroy.
+//!
+//! A GitOps tool renames or moves a Workspace by deleting it and creating another. If the deletion policy is `Destroy`,
+//! the deleted Workspace would destroy its resources. This command annotates it, so that the operator removes its
+//! finalizer and retains the state for the next Workspace.
 
 use std::time::{Duration, Instant};
 

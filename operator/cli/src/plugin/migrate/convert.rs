@@ -2,6 +2,9 @@
 //!
 //! The Workspace is always in `PlanOnly` mode, with the default approval and deletion policies and no outputs Secret. It can
 //! therefore run while tofu-controller still manages the resources.
+//!
+//! `Terraform` is tofu-controller's custom resource. The *handover* in the notes is the later step in which the user
+//! suspends that object, and lets the Workspace manage the resources.
 
 use std::time::Duration;
 

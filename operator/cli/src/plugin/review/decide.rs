@@ -1,4 +1,8 @@
 //! `kubectl ashlar approve` and `reject`: create a PlanApproval in the name of the authenticated user.
+//!
+//! The command selects the pending plan, shows it for an approval, creates the object, and then polls the Workspace to
+//! report whether the operator has counted the decision. `cutover` and `recover` use [`offer`] to approve the plan of
+//! their Operation in the same way.
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! Explains how a pending plan differs from the plans that were approved on its pull request.
+//!
+//! An approval of a preview counts after the merge only if the Workspace's plan has the same digest. If it does not,
+//! `plan` and `approve` print this explanation after the diff, so that the approver can see what has changed.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,8 @@
 //! Decides whether to wait for the plan that a reconcile request asks for. Pure.
+//!
+//! `kubectl ashlar reconcile` and Flux request a plan by setting an annotation to a new value. The operator copies that
+//! value into the status once it has handled the request. Until then the status has the previous plan, so `plan` and
+//! `approve` wait, unless the requested plan is unlikely to start.
 
 use std::time::Duration;
 

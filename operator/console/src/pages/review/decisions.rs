@@ -1,4 +1,7 @@
 //! The approvals and rejections of a plan so far. Pure.
+//!
+//! There are two sources. PlanApproval objects show a decision immediately, and the Workspace's status or the Run of
+//! the apply shows whether the operator has counted it. The review page lists one merged decision for each user.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +16,7 @@ pub(super) struct CountedDecisions<'a> {
     approvers: &'a [Approver],
     rejected_by: &'a [Approver],
     ignored: &'a [IgnoredApproval],
-    /// Why the other decisions do not count. Absent if that is unknown.
+    /// Why a decision that is in none of these lists does not count. Absent if the operator's count is unavailable.
     others: Option<&'static str>,
 }
 

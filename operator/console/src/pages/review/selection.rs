@@ -1,4 +1,8 @@
 //! The changes that a review's filters select. Pure.
+//!
+//! In a `ChangeList`, an *entry* is one change, and a *group* has the entries with identical changes as its *members*.
+//! A row of the page shows the selected members of one group. URLs refer to entries and groups by their position in the
+//! list.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,7 @@
 //! Finds the plan that a digest names: the Workspace's own, a preview, or one that only a Run records.
+//!
+//! That plan is the *subject* of a review page. The three sources record different facts, so [`Records::find`] converts
+//! each to one [`Subject`], which the page and the decision form both use.
 
 use ashlar_api::{
     Attribution, Basis, CheckPhase, CheckResult, Mode, Obstacle, PlanKind, PlanRef, PlanStatus, PreviewPhase,
@@ -164,6 +167,9 @@ impl<'a> Records<'a> {
         // Only the run of an apply has a name.
         let is_applying = plan.is_some() && view.fields().run.as_ref().is_some_and(|run| run.name.is_some());
 
+        // The first match wins, so an apply's outcome takes precedence over the plan having been replaced. After the
+        // test of `is_current`, the plan is the current one and has changes, so `plan::pending` fails only in
+        // `PlanOnly` mode.
         match plan.map(|plan| plan.standing) {
             Some(Standing::Applied) => Stage::Applied,
             _ if outcome == Some(RunOutcome::Succeeded) && !is_current => Stage::Applied,

@@ -1,4 +1,7 @@
 //! What the review template shows. Pure.
+//!
+//! `review.html` and its partial templates call the methods of [`Review`]. The *subject* is the plan under review, and
+//! its *stage* says what can still happen to it; see `subject`.
 
 use std::sync::Arc;
 

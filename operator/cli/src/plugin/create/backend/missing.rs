@@ -1,4 +1,8 @@
 //! Lists what the operator still needs to read a state from its backend.
+//!
+//! `create` prints these notes with the Workspace. `values` always has the backend's arguments, after its block, files
+//! and settings are merged. A setting also counts as present if [`Supplied`] shows that an environment variable may
+//! provide it.
 
 use super::{
     arguments::{Arguments, MISSING, arguments},

@@ -1,4 +1,9 @@
 //! Separates the states of a module's environments, and reports the Workspaces that still share one.
+//!
+//! A *draft* is a future Workspace for one environment of a module. Environments that differ only in their variable
+//! files, such as `prod.tfvars` and `dev.tfvars`, select the same state unless each has its own Terraform workspace.
+//! `create --recursive` first calls [`assume_workspaces`] to guess those workspaces, and then [`note_shared`] to report
+//! the conflicts that remain.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,15 +33,19 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
 
         let is_shared = sharing.contains(&index);
         let name = match WorkspaceHint::find(&stack.checkout, &stack.module, &values) {
+            // HCP Terraform with `workspaces.prefix`: the name is the part after the prefix.
             Some(WorkspaceHint::Required) if values.contains_key("workspaces.prefix") => {
                 Some(environment.clone())
             }
             // The names of tagged workspaces are unique in the organization, so they rarely equal the environment's.
             Some(WorkspaceHint::Required) => declared(&stack.checkout, environment),
+            // The module uses workspaces, and no backend file or setting separates this environment's state.
             Some(WorkspaceHint::Module(_)) if stack.environment.backend.is_empty() => {
                 Some(environment.clone())
             }
+            // Even a weak hint is enough if the draft would otherwise share its state.
             Some(_) if is_shared => Some(environment.clone()),
+            // This draft has its own state, but others of its module share one. It gets a note instead of a guess.
             Some(WorkspaceHint::Script(_)) if sharing_directories.contains(&draft.directory) => {
                 let hint =
                     WorkspaceHint::Module("Other environments of the module use workspaces".to_owned());

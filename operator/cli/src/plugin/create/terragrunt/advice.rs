@@ -1,4 +1,7 @@
 //! Notes about the parts of a unit that the Workspace does not reproduce.
+//!
+//! They are the last step in the conversion of a Terragrunt unit, and do not change the Workspace. `Note::need` marks
+//! something that the user must supply or decide, and `Note::info` is only advice.
 
 use super::{
     paths,

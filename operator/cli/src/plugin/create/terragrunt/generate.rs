@@ -1,5 +1,10 @@
 //! Converts `generate` blocks to entries of `spec.source.extraFiles`. In a configuration file, a new variable replaces each
 //! withheld value, so `token = "${get_env("TOKEN")}"` becomes `token = "${var.terragrunt_token}"`.
+//!
+//! A value is *withheld* if it does not come from committed files, and so may be a secret. `terragrunt render` returns
+//! the text with such values filled in, and `redact` locates them. Each becomes a *hole*, which a marker fills so that
+//! the text can be parsed. The syntax around the hole then determines its replacement. If there is none, as in a
+//! block's label, the whole file is withheld.
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -35,6 +40,7 @@ pub(super) fn convert(
     let mut extracted = Extracted::default();
     for (label, block) in entries(&unit.rendered["generate"]) {
         let provenance = unit.provenance(&["generate", label]);
+        // Whether the file is generated must depend only on committed files and environment variables.
         let is_decided = ["disable", "if_exists"]
             .iter()
             .all(|name| provenance.get(name).may_select());

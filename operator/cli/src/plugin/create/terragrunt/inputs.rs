@@ -1,4 +1,9 @@
 //! Determines which value each variable gets from `inputs`, variable files and `extra_arguments`.
+//!
+//! This is one step in the conversion of a Terragrunt unit, and `variables` then writes the result into the Workspace.
+//! Each value has a *provenance*, which records where it comes from. A value is *public* if it comes only from
+//! committed files. Any other value may be a secret, so it is *withheld*: the Workspace refers to it, but does not
+//! contain it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -204,6 +209,7 @@ impl Inputs {
                     self.in_files.insert(name.to_string());
                 }
                 Visibility::Private => {
+                    // If an earlier public file sets the variable too, the withheld value must override that file.
                     let precedence = if self.in_files.contains(&**name) {
                         Precedence::AboveFiles
                     } else {

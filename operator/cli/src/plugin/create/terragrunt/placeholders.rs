@@ -1,4 +1,8 @@
 //! Stand-ins for the outputs of dependencies, with which Terragrunt renders a unit without reading any state.
+//!
+//! `trace` records each use of an output here, because a stand-in must have a structure that the configuration accepts.
+//! `render` then gives Terragrunt a script in place of Terraform, which prints the stand-ins for `terraform output
+//! -json`.
 
 use serde_json::{Value as Json, json};
 

@@ -4,6 +4,9 @@
 //!
 //! The template becomes a regex with one group for each *piece*: a literal, a computed public value, or a withheld value. The
 //! match must be unambiguous, because otherwise a part of a secret could be taken for public text.
+//!
+//! A value is *public* if it comes from committed files. Any other value may be a secret, so it is *withheld*.
+//! `generate` and `source` use the result to print the public parts of a string, instead of omitting all of it.
 
 use std::ops::Range;
 

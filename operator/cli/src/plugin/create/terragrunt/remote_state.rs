@@ -1,4 +1,8 @@
 //! Converts `remote_state` to `spec.state.backend`.
+//!
+//! The conversion of a Terragrunt unit calls [`select`] before it reads the module, because that step can add a file
+//! with a `backend` block. It calls [`convert`] afterwards. A setting that may be a secret is *withheld*: a note names
+//! it, and its value is not printed.
 
 use std::collections::BTreeMap;
 
@@ -39,6 +43,9 @@ pub(super) fn select(unit: &Unit, workdir: &mut Workdir, notes: &mut Vec<Note>) 
             return None;
         }
 
+        // The generated file may replace a backend block if the module has that file, if the module's files are
+        // unknown, or if it is an override file. An empty block then takes its place, and `convert` supplies the
+        // settings.
         let may_replace = workdir.contains(path) || workdir.module.is_none() || path.contains("override.");
         // A backend that the operator cannot read always gets a block. That block stops the operator from managing the unit
         // with an empty state.

@@ -1,4 +1,8 @@
 //! Converts `terraform.source` to `spec.source`.
+//!
+//! A tracked directory becomes a path in the unit's own repository. Any other address becomes a Git or OCI source.
+//! Parts of the address that do not come from committed files may be secrets, so they are *withheld*: [`MISSING`]
+//! replaces them, and a note asks the user to complete the source.
 
 use serde_json::{Value as Json, json};
 

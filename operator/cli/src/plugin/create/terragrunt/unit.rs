@@ -1,4 +1,8 @@
 //! A rendered unit, and the provenance of each of its values.
+//!
+//! `terragrunt render` supplies the values, but does not say which are secrets. The *provenance* from `trace` says
+//! where each comes from. The steps of the conversion read both through [`Unit`], and print a value only if it is
+//! *public*, which means that it reveals nothing beyond the committed files.
 
 use std::collections::{BTreeMap, BTreeSet};
 

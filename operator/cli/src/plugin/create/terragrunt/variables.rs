@@ -1,4 +1,16 @@
 //! Writes inputs as `spec.variables` and `spec.env`. A withheld input refers to a Secret, which the Workspace waits for.
+//!
+//! `inputs` has already chosen the final value of each variable of a Terragrunt unit. A value is *withheld* if it does
+//! not come from committed files, and so may be a secret. Each input becomes one of these:
+//!
+//! ```text
+//! exactly one output of a dependency   valueFrom.outputRef
+//! any other withheld value             valueFrom.secretKeyRef
+//! a value from committed files         value or hcl
+//! ```
+//!
+//! The entry normally goes into `spec.variables`, which requires a declared variable. If the module's files are not all
+//! known, an input without a known declaration can go into `spec.env` as `TF_VAR_NAME` instead.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,8 @@
 //! The directory in which Terragrunt runs Terraform: the module, and the files that Terragrunt adds to it.
+//!
+//! The conversion of a unit models this directory in memory, and the added files become `spec.source.extraFiles`. A
+//! file that cannot be printed, for example because it may contain a secret, is *withheld*. A *guard* then takes its
+//! place: a required variable without a value, which stops the Workspace from planning an incomplete configuration.
 
 use std::collections::{BTreeMap, BTreeSet};
 

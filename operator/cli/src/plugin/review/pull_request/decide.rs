@@ -1,4 +1,7 @@
 //! `kubectl ashlar approve` and `reject` with `--pull-request`: create a PlanApproval for each selected preview.
+//!
+//! All checks and the review precede the first write, so that a failed check records no decision for any Workspace. A
+//! *candidate* is a preview's plan to which the decision applies; see `previews`.
 
 use std::time::Duration;
 
@@ -32,6 +35,7 @@ pub(in crate::plugin) async fn run(
     printer: &Printer,
 ) -> anyhow::Result<()> {
     let names = &args.selection.names;
+    // The first lookup does not wait. A second one follows only if every plan exists and a check is still running.
     let (mut previews, mut workspaces) =
         lookup::find(&client, names, number, Duration::ZERO, printer).await?;
     if previews.progress(names) == Progress::Checking {

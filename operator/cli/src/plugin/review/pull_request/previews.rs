@@ -1,4 +1,8 @@
 //! What a PullRequest's status means for the commands. Pure.
+//!
+//! The status has one *entry* for each Workspace, with the phase and the plans of its preview. `approve` and `reject`
+//! use this module to select the *candidates*, which are the plans that get a PlanApproval. A preview is *provisional*
+//! if it depends on an output that is known only after a dependency is applied. It cannot be approved or rejected.
 
 use std::collections::BTreeMap;
 

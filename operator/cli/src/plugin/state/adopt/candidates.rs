@@ -1,4 +1,8 @@
 //! Lists the retained states that the user can see, each with the command that adopts it.
+//!
+//! `kubectl ashlar state adopt` prints this list if it has no `--from`. A state is *retained* if its Workspace was
+//! deleted without a destroy. Its *origin* is that Workspace's namespace, even if the operator has since moved the
+//! Secret.
 
 use anyhow::Context;
 use ashlar_controller::StateUsers;

@@ -4,6 +4,7 @@
 
 use serde_json::{Map, Value as Json, json};
 
+/// The key of the record's *holds*: changes that need approval in any later plan, for example after a rejection.
 const HOLDS: &str = "holds";
 const HOLDS_VERSION_KEY: &str = "holdsVersion";
 

@@ -1,4 +1,7 @@
 //! `kubectl ashlar recover`: copies the replicas of Workspaces into their state Secrets.
+//!
+//! A *replica* is the copy of a state that the operator writes to the backend in `spec.state.replica`. The command is
+//! for a state that was lost with its cluster, or that another tool has since changed in the backend.
 
 use anyhow::ensure;
 use ashlar_api::{Mode, OperationType, Workspace, WorkspaceKey, escape_message};

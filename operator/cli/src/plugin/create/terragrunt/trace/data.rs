@@ -1,4 +1,8 @@
 //! Traces the functions that read files.
+//!
+//! To *trace* a call is to compute its [`Provenance`], which records the sources of its result that may be secret. An
+//! unchanged, committed file adds none. Any other file adds `Origin::PrivateFile`, and decrypting adds `Origin::Sops`.
+//! The keys of a JSON, YAML or variable file are retained, so that a later attribute access can be traced too.
 
 use std::{
     path::{Path, PathBuf},
@@ -43,6 +47,8 @@ impl Tracer<'_> {
             _ => return None,
         };
 
+        // A missing file contributes nothing. Only the other arguments can, such as the default of
+        // `read_terragrunt_config`.
         if !file.exists() && file.starts_with(&self.context.unit.repository.root) {
             self.trace.lacks_ignored_file |= paths::is_ignored(self.context.unit, &file);
             return Some(attempt(&Provenance::empty(), others));

@@ -1,4 +1,9 @@
 //! Traces expressions and references.
+//!
+//! Tracing walks an expression as an evaluator would, but yields a [`Provenance`] instead of a value. That lists the
+//! value's *origins*: its sources outside the committed files, which may be secret. For example,
+//! `"db-${get_env("STAGE")}"` has the origin `Environment`, and a literal has none. A value without origins is safe to
+//! print in the Workspace.
 
 use std::{collections::BTreeMap, path::Path, rc::Rc};
 

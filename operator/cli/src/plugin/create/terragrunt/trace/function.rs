@@ -1,4 +1,9 @@
 //! Traces function calls. The result of a function that is not named here is unknown.
+//!
+//! To *trace* a call is to compute its [`Provenance`], which lists its *origins*: the sources outside the committed
+//! files, which may be secret. A result has the origins of its arguments, and a function such as `get_env` or `run_cmd`
+//! adds its own. An unknown result counts as secret too. Functions that build paths are also evaluated, so that the
+//! trace can open the files that the configuration reads.
 
 use std::path::{Path, PathBuf};
 
@@ -37,6 +42,7 @@ impl Tracer<'_> {
         let derived = Provenance::derived(&arguments);
         let from = |origin| derived.taint(&[origin].into());
         let is_transparent = TRANSPARENT.split(' ').any(|listed| listed == name);
+        // With `f(list...)`, the positions of the arguments are unknown, so the rules below cannot be applied.
         if call.expand_last {
             return if is_transparent {
                 derived

@@ -2,6 +2,11 @@
 //!
 //! It follows references through locals, includes and the files that they read. It computes only the paths of those
 //! files: every value in a Workspace comes from Terragrunt. A construct that is not recognized has an unknown origin.
+//!
+//! `terragrunt render` prints secrets like any other value, so the conversion needs this trace to decide what it may
+//! print. The result is a [`Provenance`], which lists each value's *origins*: its sources outside the committed files,
+//! such as an environment variable. A value with an origin is normally not printed. `expression` traces expressions,
+//! `function` traces calls, and `data` traces the calls that read files.
 
 mod data;
 mod expression;
