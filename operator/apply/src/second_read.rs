@@ -1,5 +1,8 @@
-//! Reads the inputs of a plan again, without changing anything. A caller uses this to find values that differ at every
-//! read.
+//! Evaluates the provider arguments of a plan again, without changing anything.
+//!
+//! Some data sources return a new value at every read, such as a short-lived token. To find such values, the controller
+//! repeats the reads while it computes a plan's digest (`run/plan/digest/further_reads.rs` in
+//! `ashlar-controller-runs`). The reads use the same code as those that precede an apply, which is in `renewal`.
 
 use std::collections::BTreeMap;
 

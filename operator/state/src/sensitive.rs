@@ -1,4 +1,8 @@
 //! Reads the sensitive attributes of a stored object without its schema.
+//!
+//! The state stores the attributes as plain JSON, and lists the paths of the sensitive ones separately. This file
+//! combines the two. For example, the attributes `{"name": "a", "password": "b"}` and the path `password` give the
+//! *flags* `{"password": true}`.
 
 use ashlar_value::{Data, PathStep};
 use serde_json::{Value as Json, json};

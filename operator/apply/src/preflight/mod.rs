@@ -3,8 +3,13 @@
 //! A failure in this phase leaves no trace, so the caller can try the same plan again.
 //! Steps that run in this phase are *early*. The others, which change something or wait for a change, are *late*.
 //!
-//! Providers are configured with *renewed* values, which come from reading data sources again. `renewal` holds those in
-//! a *first table* for early steps and a *late table* for late ones. `schedule` decides which steps are early.
+//! A plan can wait for approval for longer than its providers' credentials last. If the caller passes a [`Preflight`],
+//! the scheduler therefore calls [`Supervisor::prepare`] first, and then sends every step through
+//! [`Supervisor::run_step`].
+//!
+//! Providers are configured with *renewed* values, which come from reading data sources again. These values must not
+//! alter the approved changes, so `renewal` holds them in two separate *tables* of evaluated values: the *first table*
+//! for early steps, and the *late table* for late ones. `schedule` decides which steps are early.
 
 mod schedule;
 

@@ -1,4 +1,10 @@
 //! Decides which steps run before the first change, and orders them with the renewed reads. It performs no I/O.
+//!
+//! The *preflight* is the phase of an apply that precedes its first change. It configures providers and opens ephemeral
+//! resources in *early* steps. A step that depends on a change is *late*, and cannot run in that phase. The preflight
+//! also performs the *renewal*: it reads again the data sources that supply the providers' arguments, such as a token
+//! that may have expired since planning. The results, and the values computed from them, are *renewed*. They are stored
+//! in the *first table*, apart from the apply's own values (see `renewal/mod.rs`).
 
 use std::collections::{HashMap, HashSet};
 
@@ -150,7 +156,8 @@ pub(super) fn node_of(op: &Op) -> Option<Node> {
     }
 }
 
-/// For each step, whether it changes an object or the state, or waits for a step that does. Steps are in dependency order.
+/// For each step, whether it is late. Changes, reads, action invocations, releases and root outputs are late, and so is
+/// every step that waits for a late one. Steps are in dependency order, so one forward pass suffices.
 fn late_steps(plan: &Plan) -> Vec<bool> {
     let mut is_late = Vec::with_capacity(plan.steps.len());
     for step in &plan.steps {
@@ -170,6 +177,9 @@ fn late_steps(plan: &Plan) -> Vec<bool> {
 }
 
 /// For each step, whether a change or action can use its value other than through a provider.
+///
+/// An ephemeral resource for which this is true must be opened with the planned values, because renewed ones could
+/// alter an approved change. The pass runs backwards, so it visits each step after all steps that wait for it.
 fn steps_reaching_changes(plan: &Plan) -> Vec<bool> {
     let mut reaches = vec![false; plan.steps.len()];
     for (index, step) in plan.steps.iter().enumerate().rev() {

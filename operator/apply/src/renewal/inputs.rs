@@ -1,4 +1,9 @@
 //! Finds the part of the configuration graph that supplies the arguments of some providers. It performs no I/O.
+//!
+//! Before an apply configures its providers, it reads again the data sources that their arguments depend on, to get
+//! current credentials. That second read is the *renewal* (see `mod.rs`), and it evaluates only the nodes found here.
+//! For example, if a provider's `token` is `local.token`, which refers to `data.x.auth`, the inputs include the
+//! provider, the local value, the data source and the data source's own provider.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 

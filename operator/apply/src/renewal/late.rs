@@ -1,5 +1,10 @@
-//! The values for providers that depend on this apply's changes: the renewed data sources, and the applied values of all
-//! other resources.
+//! Computes the arguments of providers that depend on this apply's changes.
+//!
+//! For example, a Kubernetes provider may take its host from a cluster that the apply updates, and its token from a
+//! data source. The host is final only after the update. The token must be the *renewed* one, which the apply read
+//! again before its first change (see `mod.rs`). The *late table* is a separate [`Engine`] that combines both: the
+//! applied values of resources, and the renewed values of data sources. The preflight's `Supervisor` fills it just
+//! before the step that configures such a provider, or that opens an ephemeral resource with renewed values.
 
 use std::collections::{BTreeMap, HashSet};
 

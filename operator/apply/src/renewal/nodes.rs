@@ -1,5 +1,9 @@
 //! Fills the first table of a [`Renewal`]: reads data sources again, and evaluates the nodes between them and the
 //! providers.
+//!
+//! The *first table* is an [`Engine`] with values of its own, which is filled before the apply changes anything. A data
+//! source that is read again has its new result there, and every other stored resource has its planned value. Providers
+//! thus get current credentials, while the approved changes still use the values of the plan.
 
 use std::{collections::BTreeMap, sync::Arc};
 

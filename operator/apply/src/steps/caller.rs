@@ -1,4 +1,8 @@
 //! Reads and taints the object that calls an action.
+//!
+//! A resource's `action_trigger` block invokes a provider's `action` before or after one of the resource's objects
+//! changes. That object is the *caller*, and the action's configuration can refer to it as `caller`. `invoke.rs` uses
+//! this file to evaluate such a configuration, and to taint a new object if its action fails with `on_failure = taint`.
 
 use std::sync::Arc;
 

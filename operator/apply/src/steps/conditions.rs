@@ -58,8 +58,9 @@ impl ApplyContext<'_> {
 
     /// Evaluates the postconditions of an instance whose change failed, against the object that the state now has.
     ///
-    /// If there is none, `self` is absent for a `for_each` key or an index beyond the last stored one, and otherwise
-    /// unknown. Behavior reference: Terraform `evaluate.go`.
+    /// If the state has no object, `is_absent` decides what `self` is. A reference to it is an error for a `for_each`
+    /// key, or for an index beyond the last stored one. Otherwise `self` is unknown. Behavior reference: Terraform
+    /// `evaluate.go`.
     pub(super) fn check_failed_instance(
         &self,
         instance: &Instance<'_, '_>,

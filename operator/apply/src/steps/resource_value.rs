@@ -1,4 +1,8 @@
 //! Reads data sources, and combines the final values of a resource's instances into the value of the resource.
+//!
+//! These are the `Read` and `Settle` steps. Each step that finishes an instance leaves its value in
+//! `ApplyContext::instances`. The resource's `Settle` step then builds the value that expressions refer to: a tuple for
+//! `count`, an object for `for_each`, or else the single instance.
 
 use std::collections::BTreeMap;
 
@@ -49,6 +53,8 @@ impl ApplyContext<'_> {
             self.add_stored(resource, &mut values)?;
         }
 
+        // A resource with `enabled = false` is null. A targeted plan has no values for the instances that it did not
+        // select, so those come from the state.
         let value = if let Expansion::Switched(false) = *expansion {
             let schema = self
                 .engine

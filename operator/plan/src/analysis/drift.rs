@@ -1,4 +1,8 @@
 //! Finds the drift that a plan would revert or, in refresh-only mode, record.
+//!
+//! *Drift* is a difference between a stored object and the result of its refresh. The controller uses these queries to
+//! explain why a plan has changes. Attributes are named by *dotted paths*, which have no keys or indexes: `rule.port`
+//! covers the port of every `rule` block.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,10 @@
 //! Derives each resource's transitive dependencies and effective `create_before_destroy` from the graph.
+//!
+//! The state records both for each object, so that the object can be destroyed in the right order even after its block
+//! is removed. The planner and the apply each compute a [`DependencyOrder`] before they start.
+//!
+//! An *orphan* is a resource that is in the state but no longer in the configuration. No expression can refer to one,
+//! but a resource that depends on a whole module also depends on the orphans in that module.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -175,6 +181,10 @@ fn without_reversed(mut lists: Dependencies, graph: &Graph<Node>, state: &State)
 }
 
 /// Computes the transitive dependencies of all resources. Orphans count only if they are in `orphans`.
+///
+/// The nodes are visited in dependency order. For example, if resource `c` refers to a local value that refers to `b`,
+/// and `b` refers to `a`, then `b` gets the set `{a}`. The local value gets `{a, b}`, and so does `c`, because only
+/// resources are members of a set.
 ///
 /// Resources with the same direct dependencies share one list.
 fn dependencies(graph: &Graph<Node>, orphans: &[(usize, ConfigResource)]) -> Dependencies {

@@ -1,5 +1,12 @@
 //! Resolves the references in each node's configuration to the nodes that it depends on.
 //!
+//! The `references` pass turns the results into edges. Two other uses need more detail than an edge has:
+//!
+//! - [`ReferencedKeys`] lists the literal instance keys, so that a step that refers to `a.b[0]` waits only for that
+//!   instance.
+//! - [`source_references`] lists the individual references, which `planner/minimal` follows to find the objects that it
+//!   must refresh.
+//!
 //! Invalid references are skipped here, because evaluation reports them.
 
 use std::{

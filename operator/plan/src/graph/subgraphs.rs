@@ -1,4 +1,8 @@
 //! The parts of the graph that destroy, refresh-only, invoke and query runs use.
+//!
+//! The planner builds the graph of the whole configuration, and then reduces it with one of these functions to the
+//! nodes that must be evaluated. An *invoke* run only executes the `action` blocks that the user names, and each of
+//! those is a *request* (`Node::Request`). A *query* only runs `list` blocks.
 
 use std::collections::{BTreeSet, HashSet};
 

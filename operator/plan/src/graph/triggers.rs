@@ -1,4 +1,8 @@
 //! The relations between resources and the actions that their `action_trigger` blocks list.
+//!
+//! An `action` block declares an operation of a provider, such as calling a function. A resource's `action_trigger`
+//! block lists the actions to invoke on events such as `after_create`. The object whose change triggers an action is
+//! its *caller*, and the action's configuration can refer to that object as `caller`.
 
 use ashlar_addr::{ConfigAction, ConfigResource};
 use ashlar_config::{ActionTrigger, Tree};

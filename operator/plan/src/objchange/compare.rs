@@ -1,4 +1,8 @@
 //! Compares a provider's value with an expected value by applying a rule to each pair of nodes.
+//!
+//! `valid` uses this to check a provider's plan against the configuration, and `compatible` to check a later result
+//! against the approved plan. Each supplies a *rule*: a function that examines the two values at one position of the
+//! schema, and returns a [`PairDecision`]. This file does the traversal and records the path of each problem.
 
 use ashlar_value::{Path, Type, Value};
 

@@ -1,5 +1,9 @@
 //! Builds the proposed object for a plan request: the configuration, with prior values in unset computed attributes.
 //!
+//! For example, the prior object is `{id = "i-1", size = 1}` and the configuration sets only `size = 2`. If `id` is
+//! computed, [`proposed_new`] returns `{id = "i-1", size = 2}`, from which the provider starts its plan.
+//! [`planned_data_resource`] is the counterpart for a data source that cannot be read yet, and makes `id` unknown.
+//!
 //! All values are unmarked. Behavior reference: Terraform `objchange/objchange.go`.
 
 use ashlar_value::{

@@ -1,4 +1,9 @@
 //! Turns the results of the walk into a plan.
+//!
+//! The *walk* has visited every node of the graph, and has collected the changes in the order in which they were
+//! planned. [`build_schedule`] sorts them, sets aside those that are *deferred* to a later plan, and orders the others
+//! into steps. [`assemble_plan`] then builds the [`Plan`]. The two are separate because a minimal refresh needs the
+//! steps before it knows whether the walk must be repeated.
 
 use std::{
     borrow::Cow,

@@ -1,4 +1,8 @@
 //! Completes the check results of a plan.
+//!
+//! The walk records a result for each instance whose conditions it evaluates. A plan must also list each *declaration*
+//! (a resource, output, variable or `check` block) that has conditions but no such result, for example because of
+//! `count = 0`. Its entry is *vacant*: it has a status, but stands for no object.
 
 use std::collections::{BTreeMap, BTreeSet};
 

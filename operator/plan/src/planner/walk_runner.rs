@@ -1,5 +1,10 @@
 //! Runs the walks of a plan, each with its own engine. Only destroy mode can need two.
 //!
+//! A *walk* visits the nodes of the graph in dependency order (see `walk`). Its [`Engine`] holds the evaluated values
+//! and the running providers, and is closed afterwards. `pipeline.rs` builds the graph and then calls
+//! [`WalkRunner::plan`] or [`WalkRunner::destroy`]. A minimal refresh combines the lower-level methods itself, in
+//! `minimal`.
+//!
 //! Behavior reference: Terraform `internal/terraform/context_plan.go`.
 
 use std::collections::HashMap;
@@ -100,6 +105,8 @@ impl<'w> WalkRunner<'w> {
         let refreshes = options.refresh && !self.state.is_empty();
         let reconfigures = refreshes && self.removals_need_new_engine(&needed);
 
+        // Choose the nodes of the first walk, and the resources among them that it refreshes. `needed` has only the
+        // nodes that the removals depend on, such as the configurations of their providers.
         let mut merged;
         let (graph, scope) = if !refreshes {
             (&needed, PlanScope::Nothing)

@@ -1,4 +1,8 @@
 //! Charges instances and planned values to the run's [`Budget`], before they are allocated or encoded.
+//!
+//! The budget limits the instances, the size of the plan and the memory of one run, so that one configuration cannot
+//! exhaust an operator that many tenants share. To *charge* is to add an amount to the budget's totals. A charge that
+//! exceeds a limit returns an error that points at the responsible block or expression.
 
 use std::{fmt::Display, sync::Arc};
 

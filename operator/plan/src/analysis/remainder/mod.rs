@@ -1,4 +1,7 @@
 //! Decides whether a plan only completes an approved plan whose apply was interrupted.
+//!
+//! Such a plan is a *remainder*. For example, the approved plan creates `a` and `b`, and its apply is interrupted after
+//! `a`. A new plan that only creates `b`, with the reviewed values, is a remainder.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -227,8 +227,9 @@ fn refresh_results(plan: &Plan, key: &[u8]) -> Vec<Json> {
 
 /// Formats text that contains addresses, and undoes the Unicode escapes of all but control characters.
 ///
-/// Which characters an instance key escapes depends on the Unicode version, but the digest of a stored plan must not
-/// change.
+/// A printed instance key escapes the characters that are not printable, and that set depends on the Unicode version.
+/// The digest of a stored plan must not change with that version. For example, `a["\u200b"]` gets the character U+200B
+/// itself in place of its escape, whereas the control character in `a["\u0007"]` stays escaped.
 fn stable_text(addresses: &impl fmt::Display) -> String {
     /// Enough for most addresses and steps.
     const INITIAL_CAPACITY: usize = 96;

@@ -1,4 +1,8 @@
 //! Hashes the changes and steps of a plan one at a time, so that their JSON is never in memory as a whole.
+//!
+//! A plan's digest is the SHA-256 hash of one JSON document. `mod.rs` builds the small members of that document, and
+//! [`hash`] serializes them, together with the two large ones, directly into the hasher. Any change to the resulting
+//! bytes changes the digests of plans that are waiting for approval.
 
 use std::{
     collections::{BTreeMap, HashMap},

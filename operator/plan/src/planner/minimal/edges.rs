@@ -1,4 +1,8 @@
 //! Pairs the dependencies of a node with the expressions that select their instances.
+//!
+//! A minimal refresh reads only the objects that the plan's changes refer to, and `trace` searches the graph for them.
+//! An edge of the graph names a whole block, but `a.b[count.index]` uses only one of its instances. This file finds
+//! such index expressions, so that `trace` can evaluate them and select that instance alone.
 
 use std::collections::{HashMap, HashSet};
 

@@ -1,8 +1,12 @@
 //! Groups the unread objects that a provider would normalize in the same way.
 //!
-//! The digest covers all instances of a resource, even if a change refers to only one. The first read after a write can
-//! fill in null or empty attributes, so an unread instance could make the digest differ from that of a full plan.
-//! Instances with the same null and empty attributes are affected alike, so reading one of them is enough to notice.
+//! A minimal refresh reads only some objects, but its plan should have the same digest as a plan that reads all of
+//! them. The digest covers all instances of a resource, even if a change refers to only one. A provider can *normalize*
+//! an object in the first read after a write, for example by turning `tags = null` into `tags = {}`. An unread instance
+//! would miss that, and the digests would differ.
+//!
+//! Instances with the same null and empty attributes are normalized alike, so reading one of them, the *sample*, is
+//! enough to notice.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 

@@ -1,5 +1,9 @@
 //! Finds the resource instances that the changes of a plan refer to, directly or indirectly.
 //!
+//! A minimal refresh (see `mod.rs`) reads these objects after the walk, to confirm that the stored values on which the
+//! changes are based are current. For example, if only `a.x[1]` changes and its block refers to `a.y[count.index]`, the
+//! result includes `a.y[1]` but no other instance of `a.y`.
+//!
 //! The search follows every edge of the graph. It narrows an edge to one instance of a module or resource only if it can
 //! determine the key.
 

@@ -1,4 +1,8 @@
 //! Finds the pending move that an import would prevent by occupying its destination.
+//!
+//! Only a read-only plan needs this (see `Hooks::only_reads`). Such a plan imports objects into its targets without
+//! applying the `moved` blocks to the stored state. If a block moves `a.old` to `a.new`, an import into `a.new` would
+//! leave `a.old` with nowhere to go.
 
 use std::{borrow::Cow, collections::BTreeMap};
 

@@ -51,6 +51,8 @@ pub(crate) struct Statement {
 impl Statement {
     /// Whether this move must run after `earlier`: it continues from the destination of `earlier`, or one of the two
     /// moves a module that contains an address of the other.
+    ///
+    /// For example, a move from `a.y` to `a.z` waits for one from `a.x` to `a.y`, so that the object arrives at `a.z`.
     fn waits_for(&self, earlier: &Self) -> bool {
         let is_nested = match self.from.containment(&earlier.to) {
             Some(Ordering::Equal) => return true,

@@ -2,6 +2,11 @@
 //!
 //! The `before` actions, the operation and the `after` actions form a sequence. It starts when the operation alone could
 //! start, and the dependents of the operation wait for its end.
+//!
+//! These are the `action` blocks that a resource's `action_trigger` blocks invoke, if the resource uses `on_failure`, a
+//! destroy event or `caller`. `invoke.rs` orders the actions of all other resources. The edges are added in two stages:
+//! [`InstanceActions::attach`] links the steps within each sequence, and [`InstanceActions::link`] connects the
+//! sequences to the rest of the graph once its other edges exist.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -143,14 +148,17 @@ impl InstanceActions {
 impl Group {
     /// Makes the dependents of each operation wait for its `after` actions.
     ///
-    /// An action can refer to its own resource, or to a dependent of that resource. The action then waits for that step,
-    /// and making the step wait for the action would form a cycle. The dependents of such a step wait instead.
+    /// An action can refer to its own resource, or to a dependent of that resource. The action then waits for a
+    /// dependent of its own operation, and making that step wait for the action would form a cycle. The dependents of
+    /// that step wait instead. For example, if `c` depends on `b`, `b` depends on `a`, and the action of `a` refers to
+    /// `b`, the order is `a`, `b`, the action, `c`.
     fn delay_dependents(&self, graph: &mut Graph<Op>, joins: &mut Joins) {
         let ends = self
             .sequences
             .iter()
             .filter_map(|(op, sequence)| Some((op, sequence.after.last()?)));
         let last_actions: Vec<Op> = ends.clone().map(|(_, last)| last.clone()).collect();
+        // The steps that the `after` actions wait for, which therefore cannot wait for those actions.
         let needed = graph.transitive_dependencies(&last_actions);
 
         let mut edges = Vec::new();

@@ -1,4 +1,7 @@
 //! Join steps, which are barriers that keep the number of edges linear in the number of instances.
+//!
+//! If each of 100 steps must wait for each of 100 others, direct edges number 10,000. A *join* is a step that does
+//! nothing: it waits for the second group, and the first group waits for it, which takes 200 edges.
 
 use ashlar_graph::Graph;
 

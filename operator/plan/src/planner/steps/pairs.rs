@@ -1,5 +1,9 @@
 //! Pairs the operations of a resource with those of its dependents, by module instance and provider configuration.
 //!
+//! `destroy.rs` has rules such as "an object is destroyed after its dependents". This file determines to which steps
+//! such a rule applies, and the caller adds the edges. Steps of different provider configurations are in separate
+//! pairs, because the caller may omit an edge between them to avoid a cycle.
+//!
 //! The state records dependencies without module keys. If both resources are in the same module, an object depends only
 //! on those in its own module instance. If they are in different modules, it depends on those in all instances.
 //! Plan digests depend on the order of the pairs.

@@ -1,5 +1,10 @@
 //! Plans the invocations that a resource's changes trigger through its `action_trigger` blocks.
 //!
+//! The graph has a `Trigger` node for each *entry*, which is one item in the `actions` list of such a block. The walk
+//! visits that node after the resource, so the resource's changes are known. For each instance whose change matches one
+//! of the block's events, this file evaluates the condition and has the provider plan the action. That instance is the
+//! action's *caller*.
+//!
 //! Behavior reference: Terraform `node_action_trigger_plan.go`, `node_action_trigger_instance_plan.go`.
 
 use std::collections::HashMap;

@@ -1,5 +1,10 @@
-//! Merges the records of completed visits, and prepares the input of later ones. Only the loop of the walk has access
-//! to it.
+//! Gathers the results of the planning walk.
+//!
+//! The walk *visits* many nodes of the graph concurrently. A visit does not write to the shared results. It returns
+//! [`Record`]s, such as a change or a check result, which the walk's loop passes to [`Collector::merge`]. Some visits
+//! need earlier results: a data source must know whether its dependencies change, and so must `replace_triggered_by`.
+//! Before such a visit starts, [`Collector::upstream`] gives it a summary of those changes. Only the loop has access to
+//! the collector, so it needs no lock.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -67,6 +72,8 @@ impl<'w, 'a> Collector<'w, 'a> {
         }
     }
 
+    /// Whether the node is a managed resource with neither conditions nor `replace_triggered_by`. Its visit needs no
+    /// earlier results, and has no check results.
     fn is_managed_without_rules(&self, node: &Node) -> bool {
         let Node::Resource(resource) = node else {
             return false;
@@ -100,6 +107,7 @@ impl<'w, 'a> Collector<'w, 'a> {
             self.change_ranges[index] = range;
         }
 
+        // After an error, `reached` distinguishes a block that has no instances to check from one that was skipped.
         let succeeded = visit.result.is_ok();
         if succeeded && !self.is_managed_without_rules(node) && self.walk.may_have_conditions(node) {
             self.results.reached.insert(node.clone());

@@ -1,5 +1,9 @@
 //! Plans the invocations for `before_destroy` and `after_destroy`.
 //!
+//! These are events of a resource's `action_trigger` block, which invokes `action` blocks when one of the resource's
+//! objects, the *caller*, is destroyed. A normal plan gets here from `action_triggers.rs`, and a destroy plan through
+//! [`plan_destroy_actions`].
+//!
 //! Apply does not evaluate the configuration of such an action again, so it must be final in the plan. Making a
 //! destruction wait for new values would form cycles.
 

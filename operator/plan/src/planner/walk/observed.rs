@@ -1,4 +1,9 @@
 //! Determines the resources whose planned changes affect the visit of another node.
+//!
+//! Most nodes need only the values of their dependencies. Three kinds must also know whether a dependency changes: a
+//! data source, whose read is then postponed until apply; a resource with `replace_triggered_by`; and an entry of an
+//! `action_trigger` block. Before the walk visits a node, `collector` summarizes the changes of the resources found
+//! here.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,10 @@
 //! Decides which objects a walk with a minimal refresh reads, and records whether they have drifted.
 //!
+//! A full refresh reads every object from its provider before planning it. A *minimal refresh* plans each object from
+//! its stored value first, and reads it only if that results in a change. `planner/minimal` describes the whole
+//! procedure, including the case in which the walk is repeated. [`RefreshScope`] defines the two variants, `Changed`
+//! and `Referenced`.
+//!
 //! Behavior reference: Terraform `context_plan_minimal_refresh_test.go`.
 
 use std::collections::HashSet;

@@ -1,5 +1,9 @@
 //! Compares the changes of two plans in the format of `terraform show -json`, without revealing sensitive values.
 //!
+//! `ashlar plan --compare` uses this to show whether Ashlar would do the same as Terraform. The format gives each value
+//! with parallel trees, such as `after_unknown` and `after_sensitive`, in which `true` marks the unknown or sensitive
+//! parts. A `ValueNode` descends through the value and those trees together.
+//!
 //! Throughout this module, an array of two items holds Terraform's item first, and Ashlar's second.
 
 use std::{

@@ -1,4 +1,9 @@
-//! Prints a comparison. Rules that depend on the surroundings of a node are queries on its [`Place`].
+//! Prints the diff of one value in Terraform's layout.
+//!
+//! `compare` has already turned the old and the new value into a tree of [`Node`]s, each with a *sign* (`+`, `~`, `-`
+//! or none). This file decides which nodes are hidden as unchanged, aligns the keys, and adds suffixes such as
+//! `-> null` and `# forces replacement`. Several of these rules depend on a node's ancestors, so they are methods of
+//! [`Place`], which is a node together with its ancestors.
 
 use std::{borrow::Cow, collections::BTreeSet, fmt::Write as _, iter, sync::Arc};
 

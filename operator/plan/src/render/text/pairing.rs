@@ -74,6 +74,9 @@ fn fingerprint(value: &Value) -> u64 {
 }
 
 /// Pairs list elements so that insertions, removals and moves do not appear to change their neighbors.
+///
+/// For example, `[a, b]` to `[x, a, b]` is shown as one insertion. Lists of equal length are paired by index, unless
+/// the new one only reorders the old one.
 pub(super) fn by_content(old: &[Value], new: &[Value]) -> Vec<Pair> {
     let is_reordered =
         || old.len() <= MAX_COMPARISONS.isqrt() && old != new && old.iter().all(|item| new.contains(item));

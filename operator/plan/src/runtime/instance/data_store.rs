@@ -1,4 +1,8 @@
 //! Adapts planning to the `store` block of `terraform_data`, whose input is write-only and therefore null in the state.
+//!
+//! The built-in provider saves `store.input` in `store.output` or, with `sensitive = true`, in
+//! `store.sensitive_output`. Two general rules assume that the state has an argument's value: `ignore_changes`, and the
+//! tracking of sensitive values. `change.rs` calls one function of this file for each.
 
 use ashlar_value::{Mark, Marks, Path, Value};
 

@@ -47,8 +47,12 @@ impl FinalValues {
 
     /// The value of the whole resource, for evaluating a reference to its instance `key`.
     ///
-    /// Only that instance is certain to be current, which avoids rebuilding the value after every change. An unfinished
-    /// instance is unknown if one with a higher index is final, and absent otherwise.
+    /// The expression is evaluated as `aws_instance.a`, followed by the index, so it needs a value for the whole
+    /// resource. Rebuilding that value after every change would take quadratic time. The cached one is therefore reused
+    /// if it is current for `key`, even if other instances have finished since.
+    ///
+    /// With `count`, the value ends at the highest finished index. If only `[2]` has finished, `[0]` and `[1]` are
+    /// unknown, and `[3]` is absent.
     pub(super) fn combined(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
         let mut all = self.0.lock();
         let instances = all.get_mut(resource)?;

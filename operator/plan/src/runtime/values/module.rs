@@ -1,4 +1,8 @@
 //! The values of one module instance.
+//!
+//! A [`ModuleValues`] has an empty cell for each variable, local value, resource, action, output and module call that
+//! the module declares. A plan or an apply fills the cells in dependency order, and `scope.rs` reads them to resolve
+//! references.
 
 use std::{
     collections::{BTreeMap, HashMap},
