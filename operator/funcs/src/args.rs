@@ -1,4 +1,8 @@
 //! The interface through which an implementation reads its arguments, reserves memory and redacts its errors.
+//!
+//! `call` checks and converts the arguments of a built-in function, and passes them to its implementation as [`Args`].
+//! By default, it also removes their *marks*, which flag a value as sensitive or ephemeral. `Args` retains the marks
+//! separately, so an error message must quote an argument through [`Args::quote`] or [`Args::redact`].
 
 use std::{cell::Cell, fmt::Display};
 

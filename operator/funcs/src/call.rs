@@ -4,6 +4,10 @@
 //! the result to the run's memory budget. An implementation opts out of a step only through the flags of a
 //! [`crate::Param`].
 //!
+//! A value is *unknown* if only the apply determines it, and *dynamic* if not even its type is known. A *mark* flags it
+//! as sensitive, ephemeral or deprecated. By default, an unknown argument makes the result unknown without running the
+//! implementation, and the marks of the arguments move to the result.
+//!
 //! Behavior reference: go-cty `Function.Call` and HCL's function call expression.
 
 use ashlar_value::{Data, Marks, Value, convert::convert_described, describe, ops};

@@ -1,5 +1,10 @@
 //! Splits native syntax into tokens in one linear pass.
 //!
+//! The same character can mean different things in code and in template text, so the lexer has a stack of open
+//! constructs. In `"a${b}"`, the quote switches to the rules for quoted text, `${` switches to those for code, and `}`
+//! and the second quote each switch back. The lexer never fails: invalid input becomes a token that `token::errors`
+//! reports.
+//!
 //! Behavior reference: HCL `hclsyntax/scan_tokens.rl`.
 
 use ashlar_diag::is_invalid_byte;

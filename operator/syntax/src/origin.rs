@@ -1,4 +1,7 @@
 //! Maps offsets in parsed text to spans in its file. They differ if the text is the contents of a JSON string.
+//!
+//! The parser reads such a string after its escapes are decoded, but diagnostics must point into the file. In `"a\nb"`,
+//! `b` is at offset 2 of the decoded text, and at offset 3 after the opening quote in the file.
 
 use ashlar_diag::{FileId, Span, json::Escape};
 

@@ -1,4 +1,7 @@
 //! Names and source addresses of providers.
+//!
+//! In `aws = { source = "hashicorp/aws" }`, the key `aws` is the *local name*, by which one module refers to the
+//! provider. The *source address* `[HOST/][NAMESPACE/]TYPE` identifies the provider in all modules.
 
 use ashlar_addr::Provider;
 use ashlar_diag::{Diag, Span};

@@ -1,4 +1,8 @@
 //! Detects providers that a module refers to by more than one local name.
+//!
+//! A module can name a provider in `required_providers`, or use its *implied name* without declaring it: both `provider
+//! "aws"` and the type `aws_instance` imply `hashicorp/aws`. With `amazon = { source = "hashicorp/aws" }`, that
+//! provider then has two names, and loading warns about it.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -18,6 +22,8 @@ struct Mentions<'m> {
     resources: Vec<(&'m Resource, Span)>,
 }
 
+/// Groups the module's local names by provider, and warns about each provider that has several. Also rejects a resource
+/// type that implies an invalid name.
 pub(super) fn check(module: &Module) -> Diags {
     let mut diags = Diags::new();
     let mut index: BTreeMap<Provider, Mentions<'_>> = BTreeMap::new();

@@ -1,4 +1,8 @@
 //! Resolves each local provider name to a configuration, by following module calls toward the root.
+//!
+//! The loader calls this once the tree is built. For example, take a resource that uses `aws` in a child module. If the
+//! call sets `providers = { aws = aws.west }`, the search continues with `aws.west` in the calling module. Otherwise
+//! the child's own `provider "aws"` block applies. Without one, the search continues with the caller's `aws`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,9 @@
 //! The requirements on a `for_each` value.
 //!
+//! Loading checks the `for_each` of `provider` blocks with this, and validation that of resources, actions and module
+//! calls. The elements become instance keys, which are displayed and stored. The value must therefore be a map or a set
+//! of strings, and must not be sensitive or ephemeral.
+//!
 //! Behavior reference: Terraform `eval_for_each.go`.
 
 use ashlar_diag::{Diag, DiagKind, Diags};

@@ -1,4 +1,9 @@
 //! Evaluates the `for_each` and `to` arguments of `import` blocks, for both validation and planning.
+//!
+//! The `to` argument is an address whose keys can be expressions, as in `module.a[each.key].aws_vpc.b`. The parser
+//! stores the constant start, `module.a`, as a *traversal*, and wraps it in one node for each later *suffix*: here
+//! `[each.key]` and `.aws_vpc.b`. [`resolve_traversal`] evaluates the keys and joins the parts into one traversal
+//! again.
 
 use std::iter::successors;
 

@@ -15,6 +15,7 @@ use super::{repetition::check_repetition, resource::check_ephemeral_values};
 use crate::model::{ActionTrigger, Lifecycle, Module};
 
 impl<'t> Validator<'t> {
+    /// Validates the action with the type and name in `key`, and prepares the request for its provider.
     pub(super) fn action(
         &self,
         key: &'t (Arc<str>, Arc<str>),

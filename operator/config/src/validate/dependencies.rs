@@ -1,4 +1,12 @@
 //! Finds the dependencies of each node in the validation graph.
+//!
+//! A node is one object to validate, such as a local value or a resource: see [`NodeKind`]. It depends on the objects
+//! that its expressions and `depends_on` refer to, and on its provider configuration. `graph` calls this once for each
+//! node, and orders the validation by the result.
+//!
+//! A module call has two nodes. The objects inside the module depend on `Call`, which checks `count` and `for_each`.
+//! `Close` depends on those objects. A reference to one output, `module.a.x`, depends on that output, and a reference
+//! to the whole module, `module.a`, depends on `Close`.
 
 use std::collections::HashMap;
 

@@ -1,5 +1,10 @@
 //! Validates `import` blocks.
 //!
+//! The *target* of an import is the resource instance that its `to` argument names. [`check_import_targets`] runs
+//! first, and checks the targets against the declarations without evaluating anything. The walk of the graph then
+//! evaluates the arguments of each import, together with its target's `resource` block. An import of the root module
+//! whose target has no such block gets a node of its own.
+//!
 //! Behavior reference: Terraform `node_resource_validate.go` (`validateImportTargets`), `eval_import.go`.
 
 use ashlar_addr::{InstanceKey, Module as ModuleAddr, Resource};

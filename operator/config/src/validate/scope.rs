@@ -1,5 +1,9 @@
 //! The scope for validation. Variables and resources are unknown, but have their types and marks.
 //!
+//! The evaluator asks a [`Scope`] for the value of each reference. Validation runs before any plan, so this one returns
+//! *placeholders*: unknown values with the type from the declaration or the provider's schema. That is enough to find a
+//! misspelled attribute or a wrong type. A *mark* flags a value as sensitive, ephemeral or deprecated.
+//!
 //! Behavior reference: Terraform `terraform/evaluate.go` in its validate walk.
 
 use std::sync::Arc;
@@ -203,8 +207,10 @@ impl<'c, 't> StaticScope<'c, 't> {
         }
     }
 
-    /// Checks the entries of `depends_on`. `errors` are those of its malformed entries. After the first error, only
-    /// the form of an entry is checked.
+    /// Checks the entries of `depends_on`. `errors` are those that decoding found for its malformed entries.
+    ///
+    /// An entry such as `aws_vpc.a.id`, which names an attribute and not a whole object, is malformed too. Every
+    /// malformed entry is reported. The other entries are looked up in source order, but only until the first error.
     pub(super) fn depends_on(&self, list: &[DependsOn], errors: &Diags) -> Diags {
         let references = list
             .iter()

@@ -1,5 +1,10 @@
 //! Matches a body against a provider schema, and reports unsupported and missing items.
 //!
+//! The decoder calls [`match_body`] before it evaluates a body. In native syntax, the parser has already separated the
+//! arguments from the nested blocks. JSON has only properties, so [`interpret`] first classifies them with the schema.
+//!
+//! An attribute *allows block syntax* if `rule { … }` can be written in place of `rule = [{ … }]`: see `schemas`.
+//!
 //! Behavior reference: HCL `hclsyntax` `Body.Content`, Terraform `lang/blocktoattr`.
 
 use std::{collections::BTreeMap, sync::Arc};

@@ -1,4 +1,10 @@
 //! Collects the nested blocks of a body, expanding `dynamic` blocks.
+//!
+//! A `dynamic` block generates one block for each element of its `for_each`, in which the *iterator* names that
+//! element. If `for_each` is unknown, so is the number of blocks. One *placeholder* block then stands for all of them,
+//! so that the structure of the content is still checked.
+//!
+//! The *marks* of a value flag it as sensitive or ephemeral. Those of `for_each` must reach the generated blocks.
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -1,4 +1,10 @@
 //! Combines the nested blocks of one type into a value, according to their nesting mode.
+//!
+//! The provider's schema sets the mode of each block type. `Single` and `Group` allow one block, and yield an object.
+//! `List` and `Set` yield a collection of objects, and `Map` yields one that is keyed by the blocks' labels.
+//!
+//! `expand` has already generated the blocks of `dynamic` blocks. It represents an unknown `for_each` by one
+//! *placeholder* block, which has `has_unknown_count` set.
 
 use std::collections::{BTreeMap, btree_map::Entry};
 

@@ -79,6 +79,8 @@ impl Writer {
     }
 
     /// Ends the line at bracket depth `depth`. A line that increases the depth starts one indentation level.
+    ///
+    /// For example, the line `[{` opens two brackets, but the lines after it are indented by only one level.
     fn end_line(&mut self, depth: usize) {
         self.levels.retain(|end| *end < depth);
         self.output += &"  ".repeat(self.levels.len());

@@ -2,6 +2,9 @@
 //!
 //! Both branches determine the type and the marks of the result. Only the selected branch contributes its value and
 //! its diagnostics. While the condition is unknown, the result has the refinements that hold for both branches.
+//!
+//! A *mark* flags a value as sensitive, ephemeral or deprecated. A *refinement* is a fact about an unknown value. For
+//! example, `unknown ? 1 : 5` is an unknown number that is not null and is between 1 and 5.
 
 use std::cmp::{max_by, min_by};
 

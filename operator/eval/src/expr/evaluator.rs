@@ -1,4 +1,11 @@
 //! The state of an evaluation, and the dispatch on the kind of expression.
+//!
+//! The entry points in the parent module create an [`Evaluator`] for one expression, and the decoder creates one for a
+//! whole block. [`Evaluator::expr`] tries the cache, and otherwise calls [`Evaluator::compute`], which applies the
+//! limits and evaluates one node. The sibling modules add the methods for each kind of node.
+//!
+//! An error does not stop the evaluation. It is added to `diags`, and the failed part yields `Value::dynamic()`, an
+//! unknown value of unknown type.
 
 use std::{cell::Cell, collections::BTreeMap, rc::Rc, sync::Arc};
 

@@ -1,5 +1,10 @@
 //! Enforces the limits on an evaluation: steps, time, cancellation, memory, and the size and nesting of values.
 //!
+//! The evaluator runs these checks around each node of an expression, so that one configuration cannot exhaust a
+//! process that several Workspaces share. Steps are counted for each evaluation. The other limits belong to the run's
+//! [`Budget`], which all its evaluations share. *Work* is an estimate of the time spent, which decides when to read the
+//! clock: see `accounting`.
+//!
 //! A check that returns a bool returns `true` if the evaluation can continue.
 
 use std::{collections::BTreeMap, time::Duration};

@@ -195,6 +195,9 @@ fn result_type(op: BinaryOp) -> Type {
 }
 
 /// How strongly an operand determines the result of `&&` or `||`.
+///
+/// The variants are in ascending order of strength, and the stronger operand decides. For example, `false && unknown`
+/// is false, and `true && unknown` is unknown. For all other operators, both operands are `Neutral`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Influence {
     Neutral,

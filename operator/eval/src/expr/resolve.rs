@@ -1,4 +1,11 @@
 //! Resolves names: references through the scope, and local names through a chain of frames.
+//!
+//! Before an evaluation starts, [`resolve_references`] asks the caller's [`Scope`] for each object that the expression
+//! refers to. For `aws_vpc.a.id`, that is the value of `aws_vpc.a`, which *covers* the step `.a`. The evaluator applies
+//! the remaining step, `.id`, itself.
+//!
+//! Local names, such as the variables of a `for` expression, exist only during the evaluation. Each construct that
+//! binds some adds a [`Frame`], and they take precedence over references.
 
 use std::{
     collections::{BTreeMap, HashMap},

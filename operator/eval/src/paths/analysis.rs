@@ -1,4 +1,8 @@
 //! Computes the possible values of expressions. The attributes of resources and data sources are unknown.
+//!
+//! The purpose is to find the files that a configuration can use before it is planned: see the parent module. Unlike
+//! the evaluator, the analysis does not decide conditions or count instances. It computes the set of all possibilities,
+//! [`Values`]. For example, `file(var.x ? "a.txt" : "b.txt")` records both paths.
 
 use std::{collections::BTreeSet, rc::Rc};
 

@@ -1,4 +1,8 @@
 //! Visits the bodies of blocks without their schemas.
+//!
+//! This is the part of the path analysis that handles the arguments of providers and provisioners. The analysis runs
+//! without providers, so it cannot know which arguments are paths. It passes the strings of every argument to the
+//! [`Analysis`], together with the block's `working_dir`, in which a relative path can start.
 
 use ashlar_syntax::{Block, Body, Expr, ExprKind};
 

@@ -1,4 +1,8 @@
 //! The state of one analysis: the files that it can read, its limits, and the paths that it has found.
+//!
+//! The analysis (see the parent module) calls the real built-in functions, and [`Context`] is their environment. Once a
+//! limit is exceeded, the analysis is *exhausted*: every further expression is unknown, and [`Uses::is_incomplete`] is
+//! set.
 
 use std::{
     collections::BTreeSet,

@@ -1,5 +1,7 @@
 //! Finds the file paths that expressions can use, without providers or a state.
 //!
+//! The operator's fetch run uses the result to select the files of a source that the configuration can use.
+//!
 //! An [`Analysis`] visits expressions and bodies, follows references through a [`Resolver`], and returns the [`Uses`]. A string
 //! that depends on a resource keeps its known parts. The analysis can miss a path that a provider computes.
 //!

@@ -1,4 +1,11 @@
 //! Applies built-in functions and templates to every combination of possible strings.
+//!
+//! The path analysis represents each operand by the set of values that it can have, [`Values`]. If `x` can be `a` or
+//! `b`, then `"${x}.txt"` can be `a.txt` or `b.txt`. A function on collections is approximated, because the sets do not
+//! track positions: `sort` returns its argument, and `element` returns all elements. A pure function on strings is
+//! really called, once for each combination.
+//!
+//! A *placeholder* is a character that marks a missing part of a string: see `values`.
 
 use ashlar_funcs::{Builtin, FunctionContext, Purity};
 use ashlar_value::{Data, Value};
@@ -74,6 +81,9 @@ fn join(context: &Context<'_>, parts: &[Text]) -> Option<Text> {
 }
 
 /// Replaces the complete lines of a text with unknown text. Those that can contain a path are added to `lines`.
+///
+/// Only the last line can still be extended by the next part of the template. Variants that differ only in earlier
+/// lines therefore become equal, which shrinks the set.
 fn last_line(text: &Text, lines: &mut Vec<Text>) -> Text {
     let with = |content: &str| Text {
         text: content.into(),
@@ -87,6 +97,9 @@ fn last_line(text: &Text, lines: &mut Vec<Text>) -> Text {
 }
 
 /// Every choice of one string for each operand. There is none if an operand is always null or an error.
+///
+/// For example, the operands `{a, b}` and `{c}` yield `[a, c]` and `[b, c]`. To stay near [`MAX_COMBINATIONS`], an
+/// operand with too many strings is approximated by [`Values::at_most`].
 pub(super) fn combinations(context: &Context<'_>, operands: &[Values]) -> Vec<Vec<Text>> {
     let mut all = vec![Vec::new()];
     for operand in operands {

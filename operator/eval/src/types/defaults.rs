@@ -86,6 +86,9 @@ impl Defaults {
     }
 
     /// Every default with its location, innermost step first. A step is an attribute name, or `None` for an element.
+    ///
+    /// For example, `object({ a = list(object({ b = optional(number, 1) })) })` has the default `1` at `[Some("b"),
+    /// None, Some("a")]`.
     pub fn values(&self) -> Vec<(Vec<Option<&str>>, &Value)> {
         fn nested_values<'a>(
             nested: &'a Defaults,

@@ -197,6 +197,9 @@ fn component_type(factor: &Value) -> Result<Type, &'static str> {
 }
 
 /// Builds a tuple for each combination. Read in mixed radix, a row's number gives its position on each axis.
+///
+/// For example, axes of the lengths 2 and 3 yield six rows. Row 5 is `1 * 3 + 2`, so it has element 1 of the first axis
+/// and element 2 of the second.
 fn combinations(args: &Args<'_>, axes: &[Vec<Value>]) -> Result<Vec<Value>, FuncError> {
     let rows = axes.iter().map(Vec::len).fold(1, usize::saturating_mul);
     let bytes = rows.saturating_mul(ELEMENT_BYTES * (axes.len() + 1));

@@ -199,6 +199,8 @@ impl Parser<'_> {
     }
 
     /// Concatenates alternating names and `::` up to `(`. On an error, skips the call and returns the invalid span.
+    ///
+    /// For example, `provider::aws::arn_parse(` yields the name `provider::aws::arn_parse`.
     fn function_name(&mut self) -> Result<Ident, Span> {
         let mut span = self.next_span();
         let mut name = String::new();

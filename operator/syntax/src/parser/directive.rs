@@ -2,6 +2,9 @@
 //!
 //! All output goes to one list. A delimiter replaces the output since the innermost open block with one node: a
 //! conditional for `if`, a joined for expression for `for`, or a placeholder if the delimiter does not match.
+//!
+//! For example, in `a%{ if c }b%{ endif }`, the list is `[a, b]` when the delimiter `endif` arrives. The `if` block was
+//! opened after `a`, so `b` is replaced with a conditional that yields `b` or an empty string.
 
 use ashlar_diag::Span;
 

@@ -3,6 +3,12 @@
 //! Each construct that still needs an operand waits on a stack. After an operand, the next token is shifted if it
 //! binds more tightly than the top of the stack; otherwise the top is reduced. Only collections, calls, indexes and
 //! templates recurse.
+//!
+//! To *shift* is to consume an operator and push it, and to *reduce* is to pop it and build its node. For `a + b * c`,
+//! the parser pushes `a +`, and then `b *`, because `*` binds more tightly. After `c`, it reduces `b * c`, and then the
+//! sum.
+//!
+//! The *height* of the tree is tracked for the nesting limit: see the parent module.
 
 use ashlar_diag::Span;
 

@@ -3,6 +3,9 @@
 //! Each [`Suffix`] is parsed on its own and then applied to a [`Chain`]. A splat suspends the expression built so
 //! far, and later suffixes apply to its element. `[*]` extends to the end of the chain, and `.*` to the next bracket.
 //! Consecutive constant steps share one node, so references can be found without evaluation.
+//!
+//! For example, `a[*].b[0]` applies `.b[0]` to each element of `a`. The legacy form `a.*.b[0]` applies only `.b` to
+//! each element, and then takes the first result.
 
 use std::mem;
 

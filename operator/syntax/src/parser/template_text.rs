@@ -1,4 +1,8 @@
 //! Accumulates the content of a template and removes the indentation of `<<-` heredocs.
+//!
+//! Such a heredoc loses its *margin*, the least indentation of its non-blank lines. The margin is known only after the
+//! last line, so `template` first adds all text and *sequences* (`${…}` and `%{…}`) to a [`Content`]. A sequence at the
+//! very start of a line makes the margin zero.
 
 use std::borrow::Cow;
 

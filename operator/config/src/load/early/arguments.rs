@@ -1,4 +1,8 @@
 //! Evaluates the arguments that must be known during loading.
+//!
+//! These are the `source` and `version` of a module call, the values that the call passes to constant variables, a
+//! provider's `for_each`, and OpenTofu's `backend` arguments. No resource has a value yet, so they can depend only on
+//! constant variables and locals: see the parent module. OpenTofu's messages call such an expression *static*.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -87,6 +91,9 @@ impl EarlyScope<'_> {
     }
 
     /// Reports references that cannot be resolved during loading, with OpenTofu's summaries.
+    ///
+    /// The check follows local values depth first. If `expr` uses `local.a`, and `local.a` uses a resource, it reports
+    /// two errors: one at the reference to the resource, and one at `expr` that names `local.a`.
     pub(crate) fn check_static_references(&self, expr: &Expr) -> Diags {
         let mut diags = Diags::new();
         let mut seen = BTreeSet::new();

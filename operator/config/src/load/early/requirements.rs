@@ -1,4 +1,8 @@
 //! Evaluates the `source` and `version` of a `required_providers` entry.
+//!
+//! In Terraform, these arguments can use variables, locals and functions. Decoding sets such a *dynamic* argument aside
+//! as a [`DynamicRequirement`]. The loader evaluates it here, once it has the module's constant variables, and stores
+//! the result in the entry.
 
 use std::sync::Arc;
 

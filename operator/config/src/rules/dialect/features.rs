@@ -1,4 +1,8 @@
 //! The blocks, arguments and values that only one dialect has. Functions are listed in their own registry.
+//!
+//! The decoders do not use this table. After they have rejected an item, the parent module looks for a row that matches
+//! the error's position (`path`) and kind (`symptom`). It then changes the error's detail to name the dialect that has
+//! the feature.
 
 use ashlar_value::Dialect::{self, OpenTofu, Terraform};
 

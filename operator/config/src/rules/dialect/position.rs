@@ -1,4 +1,7 @@
 //! Finds the items of a file that enclose a source range.
+//!
+//! The parent module compares the result with the paths in `features`, to find the feature that caused an error. For
+//! the argument `type` in `output "a"`, the path is `["output", "a", "type"]`.
 
 use std::sync::Arc;
 

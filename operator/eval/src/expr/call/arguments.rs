@@ -130,6 +130,9 @@ impl<'n> Parameters<'n> {
 }
 
 /// Runs `check` on each argument, and inserts its error after the diagnostics from evaluating that argument.
+///
+/// All arguments have been evaluated by now, so `diags` already has their diagnostics in order, and [`Arg::diag_count`]
+/// shows where those of each argument end. The list is rebuilt with the new errors at those positions.
 pub(super) fn check_each_argument(
     args: &[Arg],
     diags: &mut Diags,

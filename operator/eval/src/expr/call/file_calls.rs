@@ -1,4 +1,8 @@
 //! The state of an evaluation's calls of filesystem functions. `files` makes and reports those calls.
+//!
+//! The run records these calls during planning, so that the apply can detect a file that has changed since. A report
+//! names the call in the configuration. If `templatefile` renders a template that calls `file`, that is the *outermost*
+//! call, `templatefile`.
 
 use std::cell::Cell;
 

@@ -1,5 +1,9 @@
 //! The `templatefile` and `templatestring` functions.
 //!
+//! A call evaluates its two arguments, obtains the text of the template, and passes it to `render`. If an argument is
+//! unknown, so is the result. `templatefile` then still reads its file if the path is known, so that the apply can
+//! detect a change. This is an *early* read: see `files`.
+//!
 //! Behavior reference: Terraform `lang/funcs`.
 
 use std::{iter::successors, sync::Arc};

@@ -1,4 +1,8 @@
 //! Records the paths of filesystem functions, and reads the files whose content can lead to further paths.
+//!
+//! This is the part of the path analysis that handles function calls. Each argument is a set of possible values,
+//! [`Values`]. For example, `file(yamldecode(file("app.yaml")).script)` records `app.yaml`, reads and decodes it, and
+//! then records the path in its `script` key.
 
 use std::collections::BTreeSet;
 

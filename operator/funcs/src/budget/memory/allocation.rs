@@ -1,4 +1,8 @@
 //! Finds and measures the parts of values that are still in use, from their reference counts.
+//!
+//! Values share their strings, elements and types through `Arc`. The parent module *tracks* the result of an expression
+//! by holding a clone of its `Arc`. If that clone is the only reference left, the run no longer uses the value, and its
+//! memory no longer counts towards the limit.
 
 use std::{
     collections::{HashMap, HashSet},

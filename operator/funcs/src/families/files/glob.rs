@@ -83,6 +83,8 @@ fn is_listed(context: &dyn FunctionContext, path: &str) -> bool {
     entries.iter().any(|(entry, _)| entry == name)
 }
 
+/// Converts a pattern to steps. For example, `src/**/*.tf` becomes `Append("src")` and one `Select` of `*.tf` at any
+/// depth: `**` forms a single step with the segment after it.
 fn compile(pattern: &str) -> Result<Vec<Step<'_>>, GlobError> {
     let mut budget = MAX_EXPANSION;
     let mut segments = pattern.split('/').filter(|segment| !segment.is_empty());

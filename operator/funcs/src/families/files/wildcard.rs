@@ -75,6 +75,10 @@ impl Wildcard {
         Ok(Self(alternatives))
     }
 
+    /// Returns whether any alternative matches the whole name.
+    ///
+    /// For example, take `*.tf` and the name `a.tf`. The star reaches the positions 0 to 4. The period matches only at
+    /// 1, which leaves 2. `t` and `f` then advance to 4, which is the end of the name.
     pub(super) fn matches(&self, name: &str) -> Result<bool, BadPattern> {
         let name: Vec<char> = name.chars().collect();
         let mut steps = MAX_STEPS;

@@ -1,4 +1,7 @@
 //! Produces the text of one verb.
+//!
+//! A *verb* is a directive in the format string of `format` or `formatlist`. For example, `%08.3f` has the flag `0`,
+//! the width 8, the precision 3 and the letter `f`. `syntax` parses it, and this module applies it to one value.
 
 use std::borrow::Cow;
 
@@ -188,6 +191,8 @@ fn magnitude(number: &Number, letter: char, precision: Option<usize>) -> String 
 }
 
 /// Puts the decimal point before position `point` of the digits, which are extended with zeros on both sides.
+///
+/// For example, the digits `125` become `1.25` if `point` is 1, `0.0125` if it is -1, and `12500` if it is 5.
 fn place_point(digits: &str, point: i64, min_decimals: usize) -> String {
     // Positions outside the digits are zeros. At least one position precedes the point.
     let first = (point - 1).min(0);

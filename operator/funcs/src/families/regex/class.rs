@@ -1,4 +1,8 @@
 //! Translates the RE2 constructs that match one character: literals, escapes and classes.
+//!
+//! Terraform's patterns use Go's RE2 syntax, and `translate` calls this module to rewrite them for the `regex` crate.
+//! The same text can differ in meaning: `\d` matches only ASCII digits in Go, but all Unicode digits in that crate, so
+//! it becomes `[0-9]`.
 
 use crate::support::scan::Scanner;
 

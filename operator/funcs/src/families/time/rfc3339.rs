@@ -1,4 +1,7 @@
 //! Parses and formats RFC 3339 timestamps, preserving their UTC offset.
+//!
+//! The time functions use [`Time`], and `yamldecode` also uses [`Reader`] for YAML's looser timestamps. A *civil* time
+//! is a calendar date and a time of day, without an offset. The `jiff` crate does the calendar arithmetic.
 
 use std::fmt;
 

@@ -1,6 +1,9 @@
 //! Decodes one YAML document. Mappings become objects, sequences become tuples, and aliases and merge keys are
 //! resolved.
 //!
+//! This implements `yamldecode`. An *anchor*, `&a`, names a value, and an *alias*, `*a`, repeats it. A *merge key*,
+//! `<<: *a`, copies the entries of a mapping into the enclosing one.
+//!
 //! An alias shares its anchor's memory, but the value's type and later copies do not. The expanded size is therefore
 //! limited, as is the nesting depth.
 

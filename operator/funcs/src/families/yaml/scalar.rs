@@ -1,4 +1,8 @@
 //! Resolves YAML 1.1 scalars to nulls, bools, numbers and strings. Timestamps become RFC 3339 strings.
+//!
+//! `yamldecode` calls [`resolve`] for each scalar, which is a key or value that is not a collection. A *tag*, such as
+//! `!!int`, names its type. Most scalars have none, so the text decides: `yes` is a bool and `0x1F` a number, but the
+//! quoted `"yes"` is a string.
 
 use ashlar_value::{Number, Type, Value};
 use saphyr_parser::ScalarStyle;

@@ -1,5 +1,9 @@
 //! Deflate blocks (RFC 1951, 3.2.3 to 3.2.7). Each block is encoded in every form, and the smallest is written.
 //!
+//! This is the last stage of `base64gzip`, whose output must equal Terraform's byte for byte. It writes the tokens from
+//! `lz77` in one of three forms: *stored* without compression, with the *fixed* Huffman codes of the RFC, or with
+//! *dynamic* codes that `huffman` computes for this block and that its header declares.
+//!
 //! These rules make the choice agree with Go's `compress/flate`: ties go to fixed codes, then dynamic codes; a stored
 //! block counts five bytes of overhead; a block without matches declares one distance code and counts one use of it.
 
@@ -176,8 +180,12 @@ fn symbols(tokens: &[Token]) -> Vec<Symbol> {
     symbols
 }
 
-/// The tables of section 3.2.5 in closed form: a symbol holds the magnitude of `value` and the `precision` bits after
-/// its leading one. The lower bits are extra bits.
+/// Returns the symbol and the extra bits for a match length or a distance, which section 3.2.5 lists in tables. `value`
+/// is the length minus 3, or the distance minus 1.
+///
+/// One symbol stands for a range of values: those that share their leading one and the `precision` bits after it. The
+/// remaining low bits are the extra bits. For example, the lengths 11 and 12 have the values `0b1000` and `0b1001`.
+/// With a precision of 2, both get the symbol 265, followed by one extra bit.
 fn range_symbol(first_symbol: usize, value: usize, precision: u32) -> Symbol {
     let width = (value >> precision).checked_ilog2().unwrap_or(0) as usize;
     (

@@ -1,5 +1,8 @@
 //! Length-limited prefix codes: package-merge (Larmore and Hirschberg) and canonical codes (RFC 1951, 3.2.2).
 //!
+//! `block` calls [`lengths`] to give frequent symbols short codes, and [`canonical`] to turn those lengths into bits.
+//! The *weight* of a symbol is the number of times that it occurs.
+//!
 //! Several codes can be optimal. Two tie-breaking rules select the one that Go's `compress/flate` produces: a package
 //! sorts before a symbol of the same weight, and symbols of the same weight sort by number.
 
@@ -21,6 +24,12 @@ enum Coin {
 ///
 /// Each of the n used symbols has one coin in each denomination from 2^-limit to 1/2. Its code length is the number of
 /// its coins in the lightest selection worth n - 1.
+///
+/// A coin weighs as much as its symbol. From the smallest denomination up, the coins are sorted by weight and paired.
+/// Each pair is a *package*, which competes with the coins of the next denomination.
+///
+/// For example, take the weights a = 1, b = 1 and c = 2, and a limit of 2. The coins of 1/4 yield the package (a, b). A
+/// selection worth 2 needs four coins of 1/2: a, b, that package and c. The lengths are therefore 2, 2 and 1.
 pub(super) fn lengths(weights: &[u32], limit: usize) -> Vec<usize> {
     let symbols: Vec<_> = weights
         .iter()
@@ -60,6 +69,9 @@ pub(super) fn lengths(weights: &[u32], limit: usize) -> Vec<usize> {
 }
 
 /// Assigns codes in order of length, then symbol. A code is the sum of 2^-length over the codes before it.
+///
+/// For example, the lengths 2, 2 and 1 yield the codes `10`, `11` and `0`. `fraction` holds the sum as 16 binary
+/// places. Its bits are reversed, because deflate writes a code with its most significant bit first.
 pub(super) fn canonical(lengths: &[usize]) -> Vec<Bits> {
     let mut order: Vec<_> = (0..lengths.len()).filter(|symbol| lengths[*symbol] > 0).collect();
     order.sort_by_key(|symbol| lengths[*symbol]);

@@ -1,5 +1,9 @@
 //! LZ77 parsing with hash chains and lazy matching, as outlined in RFC 1951, section 4.
 //!
+//! This is the first stage of `base64gzip`. It replaces bytes that occurred earlier with a *match*, their length and
+//! distance. A *hash chain* lists the earlier positions whose next four bytes have the same hash, newest first. *Lazy
+//! matching* writes a single byte instead of a short match if a longer match starts at the next position.
+//!
 //! The constants, the hash function and [`Dictionary::window_start`] determine which matches are found. Their values
 //! are those of Go's `compress/flate`, and changing any of them changes the output.
 
