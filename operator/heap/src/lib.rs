@@ -13,6 +13,8 @@
 pub fn configure() {
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
     {
+        // An allocation of this size can get a mapping of its own, which is released when it is freed. An arena also
+        // shrinks once this much is free at its end. Left unset, both thresholds grow as large blocks are freed.
         const THRESHOLD_BYTES: libc::c_int = 1 << 20;
         // Allow two arenas for each core. Unlike glibc's own count of the cores, this one respects the container's CPU limit.
         let cores = std::thread::available_parallelism().map_or(1, usize::from);

@@ -1,6 +1,7 @@
 //! A URL whose `Display` and `Debug` output omits credentials and the query.
 //!
-//! The host, port, path and query retain their original spelling, because stored pins are named after them.
+//! A *pin* records which revision of a module source a run used, and is stored under the text of that source. The host,
+//! port, path and query therefore retain their original spelling, so that stored pins still match.
 
 use std::fmt;
 

@@ -1,4 +1,8 @@
 //! Creates and converts the diagnostics of failed provider calls.
+//!
+//! If a call has no valid response, an apply must know whether the provider may have changed something. The `fault`
+//! field of a diagnostic records that: `NotAsked` if the request was certainly not sent, and `NotHeard` if its outcome
+//! is unknown. A diagnostic that the provider itself returned has no `fault`.
 
 use std::error::Error;
 

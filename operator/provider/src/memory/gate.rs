@@ -314,6 +314,7 @@ impl Admission {
             estimates.clear();
         }
         let estimate = estimates.entry(self.binary.clone()).or_default();
+        // A lower measurement moves the estimate a quarter of the way towards it.
         *estimate = bytes.max((*estimate * 3 + bytes) / 4);
     }
 }

@@ -3,6 +3,8 @@
 //! A run can hold processes while it waits to start a further one, so runs could wait for each other forever. To prevent
 //! that, the next start in the queue waits only while memory can still be freed: by an idle process that is stopping, or
 //! by another run that is not waiting. Otherwise, it proceeds even if it does not fit.
+//!
+//! `gate` builds a `Demand` each time that a start polls, and follows its `Decision`.
 
 use std::collections::BTreeSet;
 
@@ -51,6 +53,8 @@ impl Demand {
     }
 
     pub(super) fn decide(&self, wait: WaitState) -> Decision {
+        // Waiting helps only if memory can still be freed: by an idle process that is stopping, or by another run that
+        // has processes and is not waiting itself.
         let mut others = self.active.iter().filter(|run| **run != self.run);
         let can_improve = wait.is_reclaiming || others.any(|run| !self.waiting.contains(run));
 

@@ -1,4 +1,7 @@
 //! The environment and files that only one provider receives.
+//!
+//! They hold credentials that the run's other providers must not read. `Plugins` adds them to the run's launch options
+//! when it starts that provider.
 
 use std::{ffi::OsString, path::PathBuf};
 

@@ -1,4 +1,12 @@
 //! Obtains the schemas of a run, from the cache or from a provider process.
+//!
+//! A provider's schema can depend on its environment variables, which a tenant (a Workspace) controls. There are
+//! therefore two kinds. `load_schema` normally returns the schema that all runs share. In the operator, it comes from
+//! an *isolated* process, which has none of the tenant's variables or files. `load_in_environment` returns the schema
+//! from a process that has them, and other tenants never see it.
+//!
+//! A process that was started for a schema can be left in `spare`, so that the run's next start of that provider needs
+//! no new process.
 
 use std::sync::Arc;
 

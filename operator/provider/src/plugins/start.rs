@@ -1,4 +1,8 @@
 //! Obtains a process for a run: attaches to a sidecar, starts a binary, or takes one from the pool.
+//!
+//! `Plugins` calls these methods when a run needs a provider. Every new process first waits for an *admission* from the
+//! memory gate, which reserves memory for it. A run uses a pooled process through a `Lease`. In a *shared check*, the
+//! drift checks of several Workspaces use one lease concurrently.
 
 use std::{
     sync::{Arc, atomic::Ordering},

@@ -1,4 +1,7 @@
 //! Decides, without I/O, which idle processes to evict.
+//!
+//! The pool calls `select_evictions` periodically, and whenever a run returns a process. A *tenant* is the owner of a
+//! process: a Workspace, or a group of Workspaces whose drift checks share processes.
 
 use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
 

@@ -1,4 +1,8 @@
 //! Stores idle provider processes, and evicts them according to the limits.
+//!
+//! A run takes a process with `WarmPool::take`, uses it through a `Lease`, and returns it with `WarmPool::put`. Each
+//! process belongs to one *tenant*: a Workspace, or a group of Workspaces whose drift checks share processes. A *check*
+//! in this file is a drift check.
 
 use std::{
     any::Any,
@@ -150,8 +154,9 @@ impl WarmPool {
     /// Adds a process whose calls all succeeded.
     pub(crate) fn put(self: &Arc<Self>, process: PooledProcess) {
         process.redaction.mute();
-        // Hold the admission until this function returns, when the process is in the pool and can be reclaimed. If it were
-        // released earlier, a waiting start could conclude that no memory can be freed.
+        // The admission is the process's entry in the memory gate, and shows waiting starts that a run may still free
+        // memory. Hold it until the process is in the pool and can be reclaimed. If it were released earlier, a waiting
+        // start could conclude that no memory can be freed.
         let _admission = process.plugin.take_admission();
 
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);

@@ -4,7 +4,9 @@
 //! includes ordinary provider errors, because expired credentials look the same. A new process is cheap compared with
 //! one that fails every run.
 //!
-//! Shared checks use one lease together. None of them can stop or close it, and the last one releases it by dropping it.
+//! A *check* is a periodic plan that looks for drift. *Shared checks* are the checks of several Workspaces that use one
+//! lease concurrently (see `Purpose::SharedCheck`). None of them can stop or close it, and the last one releases it by
+//! dropping it. This lease is unrelated to a Kubernetes Lease.
 
 use std::sync::{
     Arc, OnceLock,

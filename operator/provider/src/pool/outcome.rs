@@ -1,4 +1,7 @@
 //! Classifies responses, to decide whether a process can be reused.
+//!
+//! A `Lease`, which is one run's use of a pooled process, classifies each response here. A diagnostic with a `fault`
+//! means that the call itself failed, for example by a crash or timeout. Any other error was reported by the provider.
 
 use ashlar_diag::Diags;
 use ashlar_port::{ProviderDiag, ProviderFunctionError, ProviderResponse};

@@ -1,4 +1,8 @@
 //! Switches a pooled process from the redactor of one run to that of the next.
+//!
+//! A *redactor* removes one run's secrets from a text, and the *secret listener* receives further secrets from provider
+//! responses. A process receives both only once, when it starts. A pooled process outlives that run, so it receives
+//! functions that forward to those of its current run.
 
 use std::sync::Arc;
 

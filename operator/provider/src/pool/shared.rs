@@ -1,4 +1,8 @@
 //! Lets concurrent checks of one tenant use the same process.
+//!
+//! The checks are the drift checks of a group of Workspaces, and the group is the tenant: see `Purpose::SharedCheck`.
+//! Each check holds a strong reference to the process's `Lease`. This module holds only a weak one, through which later
+//! checks find a process that is still in use.
 
 use std::{
     collections::HashMap,

@@ -1,4 +1,7 @@
 //! Starts or attaches to a plugin, and loads its schema.
+//!
+//! A `Plugin` is either a child process or a connection to a *sidecar*, which is a provider that already runs in
+//! another container. `Plugins` creates it. The calls themselves are in `calls` and `provider`.
 
 use std::{
     error::Error,

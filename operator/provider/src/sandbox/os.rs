@@ -1,4 +1,8 @@
 //! Process confinement on Linux.
+//!
+//! The launcher (`ashlar launch`) calls these functions before it executes a provider or a `local-exec` command. The
+//! *supervisor* is the parent process that stays outside the sandbox, and kills the program's descendants at the end.
+//! Landlock's two *scopes* keep signals and abstract Unix sockets inside the sandbox.
 
 use std::io::{self, Write};
 

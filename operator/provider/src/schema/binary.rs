@@ -1,4 +1,7 @@
 //! Identifies a provider binary, by its digest or its file metadata.
+//!
+//! The schema cache uses the metadata (`BinaryId`) as its key in memory, and the digest as the name of its file on
+//! disk.
 
 use std::{
     collections::BTreeMap,

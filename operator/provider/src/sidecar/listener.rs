@@ -1,4 +1,8 @@
 //! Accepts connections at a sidecar's address, and forwards them to the provider.
+//!
+//! This is part of the *relay*, the process that runs a provider in a sidecar's container. A client normally sends
+//! gRPC, which is forwarded unchanged. It can instead send `restart::REQUEST` as its first bytes, to ask for a new
+//! provider process.
 
 use std::{future::Future, io, os::unix::fs::PermissionsExt, pin::pin, time::Duration};
 

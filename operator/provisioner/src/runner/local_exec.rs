@@ -1,6 +1,9 @@
 //! The `local-exec` provisioner, which runs a command on this machine.
 //!
 //! Behavior reference: Terraform `builtin/provisioners/local-exec`.
+//!
+//! The command starts through the same launcher as a provider. `request.hearer` receives its output line by line, after
+//! redaction.
 
 use std::ffi::OsString;
 

@@ -1,6 +1,8 @@
 //! The `remote-exec` and `file` provisioners, which run scripts and upload files over SSH.
 //!
 //! Behavior reference: Terraform `builtin/provisioners/{remote-exec,file}` and `communicator/ssh/communicator.go`.
+//!
+//! `request.hearer` receives the progress messages and the output of scripts, line by line and after redaction.
 
 use std::{collections::BTreeMap, path::Path};
 

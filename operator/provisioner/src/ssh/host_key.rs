@@ -29,6 +29,8 @@ impl HostKeyVerifier {
             return true;
         }
 
+        // A certificate without principals is valid for every host. No critical option is supported here, so a
+        // certificate that has one is rejected.
         let principals = presented.valid_principals();
         presented.cert_type() == CertType::Host
             && (principals.is_empty() || principals.contains(&self.host))

@@ -216,9 +216,9 @@ async fn run(
     context.files.applying = true;
     context.files.results = Some(FileResults::for_apply(plan, &request.folder));
 
-    // Installing and starting providers can be slow, and is safe to cancel because no change has started.
     // An invalid lock file is ignored. It only selects the registry, and the plan's digests verify the executables.
     let locks = context.read_lock_file().unwrap_or_default();
+    // Installing and starting providers can be slow, and is safe to cancel because no change has started.
     let selected = until_stopped(request.stop, select_planned(context.settings, plan, &locks)).await;
     outcome.interrupted = selected.is_none();
     let selected = context.diags.take(selected?)?;

@@ -59,6 +59,7 @@ pub async fn lock_providers(
             // Skip verification against the lock file, which may not have this platform's checksums yet.
             let installed = origin.install_unlocked(&version, platform).await;
             let installed = installed.map_err(|error| lock_error(Diag::from(error).detail))?;
+            // `vouched` has the checksums that the registry publishes for all platforms.
             let mut hashes: Hashes = installed.hashes.into_iter().chain(installed.vouched).collect();
 
             let change = match before.0.get(&installed.provider) {

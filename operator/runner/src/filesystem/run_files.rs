@@ -111,9 +111,8 @@ impl RunFiles {
             let contains = |directory: &PathBuf| Path::new(&inner).starts_with(directory);
             self.held.iter().any(contains)
         };
-        !self.held.is_empty()
-            && !SourceView::is_encoded(&self.held)
-            && !self.source_path(path).is_some_and(is_listed)
+        let is_plain_list = !self.held.is_empty() && !SourceView::is_encoded(&self.held);
+        is_plain_list && !self.source_path(path).is_some_and(is_listed)
     }
 
     /// Opens a file or directory. In a confined run, a link that appears after `resolve` has checked the path is an error.

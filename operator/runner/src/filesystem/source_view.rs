@@ -1,6 +1,13 @@
 //! Which parts of a source a run received, so that a file that was left out is not mistaken for one that does not exist.
 //!
 //! All paths are normalized and relative to the top of the source, which is `.`. No I/O.
+//!
+//! The operator's fetch selects only the files that a configuration can use, and records that selection as a *view*.
+//! The view reaches the run in encoded form, in the `held` field of its request. When a function finds no file,
+//! `RunFiles` asks the view whether the source could have one.
+//!
+//! For example, with the path `app` in the view, a missing `app/a.txt` does not exist, and `fileexists` returns false.
+//! A missing `shared/a.txt` may only have been left out, so the run fails.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,7 @@
 //! Finds child modules among the files of a stored plan or a fetched source.
+//!
+//! Every apply loads modules this way, so it uses exactly the files that were recorded. A *package* is the download of
+//! a remote module's source, and its *pin* records the source, version and digest.
 
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 

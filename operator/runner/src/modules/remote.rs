@@ -2,6 +2,9 @@
 //!
 //! `path.module` is where Terraform would install the module, below `.terraform/modules/CALL`. The caller makes the
 //! package's files available there: the CLI copies them, and the operator adds them to the run's bundle.
+//!
+//! A *package* is the download of a remote source, and can contain several modules. A *pin* records which revision of
+//! it a run used. An *adopted* package is one that `terraform init` installed, and that the CLI reads in place.
 
 use std::{collections::BTreeMap, path::Path};
 

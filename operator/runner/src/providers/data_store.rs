@@ -37,6 +37,7 @@ pub(super) fn is_needed<'s>(
     }
 
     // The configuration has no such block, but an earlier one may have left the attribute in the state.
+    // `true` is greater than `false`, so the maximum says whether any of those attributes is not null.
     let has_non_null_block = stored_blocks(state).max();
     match has_non_null_block {
         // No object has the attribute.

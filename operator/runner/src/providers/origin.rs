@@ -2,6 +2,10 @@
 //!
 //! In a configuration, plan or state, `hashicorp/aws` is always on `registry.terraform.io`. Its package can come from
 //! `registry.opentofu.org`, and its lock entry then has that host, as in a lock file that OpenTofu wrote.
+//!
+//! For example, `hashicorp/aws` can have two lock entries: its *own*, `registry.terraform.io/hashicorp/aws`, and
+//! *OpenTofu's*, `registry.opentofu.org/hashicorp/aws`. OpenTofu compiles the `hashicorp` providers itself, so their
+//! checksums differ between the two. A `PackageOrigin` is created for each provider before it is installed or locked.
 
 use ashlar_addr::{Provider, Version};
 use ashlar_diag::Diag;
@@ -31,6 +35,8 @@ impl PackageOrigin {
         locks: &LockFile,
     ) -> Self {
         let own = locks.0.get(provider).cloned();
+        // OpenTofu's address applies in two cases: the installer is set to that registry, or an OpenTofu configuration
+        // has a lock file that uses that registry and lacks the provider's own entry.
         let follows_lock_file =
             dialect == Dialect::OpenTofu && own.is_none() && locks.uses(PublicRegistry::OpenTofu);
         let uses_opentofu = follows_lock_file || installer.public_registry() == PublicRegistry::OpenTofu;

@@ -235,6 +235,8 @@ impl Provider for Reused {
         deferral_allowed: bool,
     ) -> ProviderResponse<OpenedResource> {
         self.is_tested.store(true, Ordering::Relaxed);
+        // `confirmed` may call this with the old process, the new one, or both. Record which resources the old one
+        // opened, because only that process can renew and close them.
         let open = |provider| async move {
             let response = Provider::open_ephemeral(provider, kind, config, deferral_allowed).await;
             if std::ptr::addr_eq(provider, &*self.old) && !response.has_errors() {

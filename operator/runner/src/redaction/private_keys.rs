@@ -2,6 +2,9 @@
 //!
 //! The key is not parsed. Its format is recognized by a byte sequence near the start, and the lengths that follow give the
 //! position of the public part. In DER, each value is a tag, a length and the content.
+//!
+//! `public_keys` calls this. A secret is redacted line by line, and some lines of a private key can also occur in its
+//! public key, which is not secret. Knowing those lines lets the public key stay readable.
 
 use std::ops::Range;
 
@@ -29,6 +32,8 @@ pub(super) fn public_lines<'a>(body: &[&'a str]) -> Vec<&'a str> {
     };
 
     let mut lines = Vec::new();
+    // A line is public if all of its bits are in the public range. Positions are counted in bits, because a Base64 line
+    // need not end at a byte boundary.
     let mut start_bit = 0_usize;
     for line in body {
         // The last line can end with padding.

@@ -1,6 +1,11 @@
 //! Recognizes the text that a public key or a certificate shares with a secret without being a copy of it.
 //!
-//! A private key contains its public key, and certificates have their delimiters and issuers in common.
+//! Each line of a multi-line secret is searched for separately, and some of those lines also occur in public text. A
+//! private key contains its public key, and certificates have their delimiters and issuers in common.
+//!
+//! `public_key_lines` finds such lines when a secret is registered. If only such lines match in a text,
+//! `are_in_public_keys` decides whether the text can be shown. The redactor uses both, and so does the operator's
+//! search for secrets in outputs.
 
 use std::{collections::BTreeSet, ops::Range, sync::LazyLock};
 
@@ -48,7 +53,8 @@ pub fn public_key_lines(secret: &str) -> BTreeSet<&str> {
             };
 
             public.extend([*begin, *end]);
-            // The first line counts as private, because only a copy of the secret has it.
+            // The first line of the body always counts as private, so that a whole copy of the secret is still
+            // detected.
             public.extend(shared.into_iter().filter(|line| Some(line) != body.first()));
         }
     }

@@ -1,4 +1,11 @@
 //! Finds the credentials inside a structured secret, and the escaped forms in which a provider may quote them.
+//!
+//! A redactor finds only exact copies, but a provider may quote just a part of a secret, or encode it. `secret_forms`
+//! returns the further texts to search for. For `postgres://app:hunter22@db`, they include the password `hunter22`, and
+//! the base64 forms of both the password and the URL.
+//!
+//! Credentials are recognized by their names and by the syntax of URLs. The same names decide whether an environment
+//! variable counts as secret.
 
 use std::sync::LazyLock;
 

@@ -1,4 +1,8 @@
 //! Connects to state backends with the credentials and the address policy of one run.
+//!
+//! A backend's settings can come from the run's environment variables, or from the *private inputs* of a provider: the
+//! variables and files that only this provider receives. For example, the `s3` backend can use the `AWS_` variables of
+//! the `aws` provider. `BACKENDS` lists these pairs.
 
 use std::{
     collections::BTreeMap,

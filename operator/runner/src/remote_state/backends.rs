@@ -1,4 +1,7 @@
 //! Downloads and decodes remote states within the limits of one run.
+//!
+//! `RemoteStates` calls this for `terraform_remote_state`. A *confined* run is one of the operator's. It shares the
+//! process with other runs, so the size of a state, the download time and the memory are limited.
 
 use std::{collections::BTreeMap, ffi::OsString, sync::Arc, time::Duration};
 

@@ -1,4 +1,7 @@
 //! Copies a package from the cache to its installation directory, without following links there.
+//!
+//! `installed` is the modules directory, normally `.terraform/modules`. `call` is the path of a module call, such as
+//! `network.subnets`, and names the subdirectory that receives its package.
 
 use std::{
     fs::{self, File},

@@ -154,7 +154,9 @@ impl ModuleInstaller {
         let call = call_key(request.path);
         let record = manifest::find(installed, &call, request)?;
 
-        // A copy of the pinned package is installed as usual, so that the plan records its digest.
+        // An adopted module has no digest in the plan. If the directory is really a copy of the pinned package, install
+        // it as usual, so that the plan records one. That requires the pin to name the same source and version, the
+        // directory and the download to have the pin's digest, and the files to be unmodified.
         if let Some(pin) = self.inner.stored.get(&call)
             && pin.source == package_name(request.source)
             && pin.version == record.version

@@ -1,4 +1,10 @@
 //! Decides whether a client may acquire a Lease, and builds the acquired and released Leases. Pure.
+//!
+//! `try_acquire` in the parent module reads the Lease, calls `classify` and then `next_step`, and performs that step.
+//!
+//! A client is an operator replica, a Job or a CLI command. Each replica also renews a *liveness Lease* of its own,
+//! which shows whether its process is alive. The *fencing number* increases with each acquisition, so that the state's
+//! Secrets can reject the late writes of an earlier holder.
 
 use std::collections::BTreeMap;
 

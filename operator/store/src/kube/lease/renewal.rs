@@ -1,4 +1,8 @@
 //! Renews and releases an acquired lock, and tracks how long it is certain to be held.
+//!
+//! After a successful renewal, no other client can take the lock for `LEASE_DURATION`. Writers of the state and journal
+//! call `LockState::check` around each write. If that time has passed, the lock is *unconfirmed*, and writes wait for
+//! the next renewal. If the Lease names another holder or none, the lock is *lost*, and the run stops.
 
 use std::{
     sync::{

@@ -1,4 +1,6 @@
 //! Bytes of any size in Secrets that are deleted with their owner.
+//!
+//! The operator passes data to a Job this way, such as the request of its run.
 
 use ::kube::Client;
 use ashlar_diag::Diags;

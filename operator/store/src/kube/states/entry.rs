@@ -1,4 +1,8 @@
 //! Describes states from the metadata of their Secrets, without reading their contents.
+//!
+//! The operator and the kubectl plugin list states to find those that have outlived their Workspace, for example after
+//! it was deleted, renamed or restored. A `Slot` is the location of a state: its namespace, Terraform workspace and
+//! *suffix*, which is the backend's `secret_suffix`.
 
 use ::kube::{
     Client, Error,

@@ -44,7 +44,8 @@ pub(super) fn decompress(pieces: &[impl AsRef<[u8]>], max_bytes: u64) -> Result<
         ));
     }
 
-    // The unread input must consist of whole pieces.
+    // The unread input must consist of whole pieces, so its length must equal the total length of the last few pieces,
+    // or be zero.
     let length_from = |index: usize| pieces[index..].iter().map(|piece| piece.len()).sum::<usize>();
     let ends_with_a_piece = (0..=pieces.len()).any(|index| length_from(index) == rest.len());
     if !ends_with_a_piece {

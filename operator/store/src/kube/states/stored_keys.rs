@@ -1,4 +1,7 @@
 //! Finds the keys of an encrypted state for a client that was not given any.
+//!
+//! Such a client, for example the CLI, has a `Slot` (the state's location) without a keyring. An annotation of the
+//! state Secret names the Secret that holds the key, so the client can decrypt the state if it may read that Secret.
 
 use std::{borrow::Cow, collections::BTreeMap};
 

@@ -1,4 +1,8 @@
 //! Decides whether a lock holder may claim or write a Secret, and what a failed write means. Pure.
+//!
+//! Each acquisition of the state lock has a higher *fencing number*, which every write records on the Secret. A new
+//! holder *claims* the Secret by writing its number, after which an earlier holder must stop. `GuardedSecret` sends the
+//! requests, and calls this module for each decision.
 
 use k8s_openapi::api::core::v1::Secret;
 

@@ -1,7 +1,11 @@
 //! Decides whether an apply needs a new history entry. Pure.
 //!
-//! Every attempt of a failing change can save a different state, because it refreshes values and recreates tainted objects.
-//! Comparing states therefore cannot recognize a retry. Each entry records the change that it preceded instead.
+//! The history retains a limited number of earlier states, and one is normally added before each apply. The retries of
+//! a failing change must not each add one, or they would push out the state from before that change.
+//!
+//! Every attempt of a failing change can save a different state, because it refreshes values and recreates tainted
+//! objects. Comparing states therefore cannot recognize a retry. Each entry records the change that it preceded
+//! instead.
 
 use ashlar_addr::Mode;
 use ashlar_state::{State, Status, object_id};

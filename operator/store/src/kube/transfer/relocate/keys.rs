@@ -1,4 +1,8 @@
 //! Copies the keys of an encrypted state, which would be deleted with its namespace.
+//!
+//! There are two Secrets to copy. The *key Secret* is the user's own, which the state's annotation names. The *key
+//! copy* is the operator's encrypted backup of it. *Spare keys* come from the caller, and replace keys that a user has
+//! removed from the key Secret.
 
 use std::collections::BTreeMap;
 

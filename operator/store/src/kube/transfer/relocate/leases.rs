@@ -1,4 +1,7 @@
 //! Deletes the Leases that runs leave next to moved states.
+//!
+//! A state that was moved out of a terminating namespace is locked at its new location, for example by the destroy of
+//! its Workspace. Releasing a lock does not delete its Lease, so the operator deletes those Leases here.
 
 use ::kube::{Api, Client, api::ListParams};
 use ashlar_diag::Diags;
