@@ -1,5 +1,9 @@
 //! Decodes JSON strings, and computes lines and columns in JSON files.
 //!
+//! In a `.tf.json` file, a string can contain a template, which is parsed after its escape sequences are decoded.
+//! Offsets in the decoded text therefore differ from those in the file, and [`Escape`] maps between them. For example,
+//! the decoded text of `a\nb` has `b` at offset 2, and a shift of 1 gives its offset 3 in the source.
+//!
 //! Positions match HCL's: a tab between tokens is two columns wide, and a position inside a valid string is measured in
 //! the decoded text, so an escaped line break starts a line. Spans are unaffected: they are always byte ranges of the
 //! file.

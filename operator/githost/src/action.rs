@@ -1,4 +1,7 @@
 //! The operation that a request belongs to. It provides the subject and the advice of every error message.
+//!
+//! `Host` creates an [`Action`] for each operation and passes it to every request. It is unrelated to the actions of a
+//! plan.
 
 use std::time::Duration;
 

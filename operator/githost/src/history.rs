@@ -1,4 +1,10 @@
 //! Finds out whether a file was changed and then restored, from the history of each of its paths.
+//!
+//! The controller asks this, through `Host::restoration`, before it lets the approval of a merged pull request count
+//! for a plan. If the change was reverted and later made again, the files are the same, but that approval must not
+//! count a second time.
+//!
+//! Throughout, `merge` is the commit that merged the pull request, and `revision` is the later commit that is examined.
 
 use std::collections::BTreeSet;
 

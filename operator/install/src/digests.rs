@@ -1,5 +1,8 @@
 //! Caches the digests of package files, in memory and optionally on disk.
 //!
+//! A package's files are hashed to verify it whenever it is installed, even from the cache. A provider can exceed a
+//! gigabyte, so reading it again for every run would be slow.
+//!
 //! A digest is reused only if the file's *fingerprint* is unchanged: its device, inode, size, mtime and ctime. A process
 //! cannot set the ctime, so it cannot hide a modification. Threads that need the same digest wait for the first to compute
 //! it. On disk, each digest is a small file, which is called a *record*.

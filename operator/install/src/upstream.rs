@@ -1,5 +1,8 @@
 //! The messages with which one installer obtains packages from the cache of another.
 //!
+//! The receiver is the installer in a run's Job, and the *upstream* installer is the operator's, so that each Job does
+//! not download its providers again. `installer::import` sends these messages, and `installer::export` answers them.
+//!
 //! The upstream installer downloads and verifies a package, and describes its files in a manifest. The receiver checks
 //! the files with BLAKE3, which is several times faster than SHA-256, and accepts their SHA-256 from the manifest.
 

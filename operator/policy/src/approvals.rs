@@ -1,4 +1,7 @@
 //! Counts the PlanApprovals of one plan.
+//!
+//! The reconciler calls [`tally`] to find out whether a plan has the approvals that it needs, and whether a user
+//! rejected it. A PlanApproval holds either decision, so it is called a *review* here.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -125,6 +128,7 @@ fn is_rejection(review: &Review) -> bool {
 /// the user has no other decision.
 fn latest_by_user(reviews: &[Review]) -> impl Iterator<Item = &Review> {
     let mut ordered: Vec<_> = reviews.iter().collect();
+    // A later entry replaces an earlier one in the map below, so the review that must win sorts last.
     ordered.sort_by_key(|review| {
         let is_effective = is_rejection(review) || review.unverified.is_none();
         (is_effective, review.created, is_rejection(review), &review.name)

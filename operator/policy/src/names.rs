@@ -1,4 +1,7 @@
 //! Compares the resource types, attributes and providers that a rule names with those that exist.
+//!
+//! A rule with a misspelled name is valid, but silently never matches. The plan run and the kubectl plugin therefore
+//! pass the names that they know to [`RuleName::intended`], which finds the probable correction.
 
 use std::collections::BTreeSet;
 
@@ -123,6 +126,9 @@ impl Edit {
     const ALL: [Self; 4] = [Self::Extra, Self::Missing, Self::Wrong, Self::Swapped];
 
     /// Assumes this typo at the first difference between two names, and returns the rest of each name after it.
+    ///
+    /// The typo explains the whole difference if both rests are equal. For example, `aws_vvpc` and `aws_vpc` first
+    /// differ after `aws_v`. `Extra` skips the second `v`, which leaves `pc` of both.
     fn rests<'a>(self, given: &'a str, known: &'a str) -> Option<(&'a [u8], &'a [u8])> {
         let pairs = given.bytes().zip(known.bytes());
         let common = pairs.take_while(|(one, other)| one == other).count();

@@ -1,5 +1,8 @@
 //! Splits a diff into one entry for each object.
 //!
+//! The diff is the masked plan that a run publishes, both as text and as JSON. An entry starts at its *heading*, a line
+//! such as `# aws_instance.a will be created`.
+//!
 //! The entries show the text that the plugin prints, because only the text says what forces a replacement. The JSON
 //! classifies them. User text cannot start an entry, because the diff indents it further than a heading.
 

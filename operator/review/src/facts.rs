@@ -1,5 +1,9 @@
 //! Reduces the diff of one object to what changes, without its address and its unchanged context.
 //!
+//! `grouping` calls [`read`] for each object, so that the instances of a block with equal changes can be shown as one
+//! group. A *heading* is a comment line above the object's block, such as `# aws_instance.a will be created`. A *sign*
+//! is the `+`, `-` or `~` that starts a changed line.
+//!
 //! The result is a list of *facts*: one for each heading, changed attribute and other piece of text. Text that is not
 //! recognized remains a fact, so it can split a group but is never ignored.
 //!

@@ -1,5 +1,10 @@
 //! Partitions the entries of a diff into groups.
 //!
+//! An *entry* is the change of one object, and its [facts](crate::facts) are the headings and changed attributes in its
+//! diff. Entries with equal facts are one *variant*. Variants that differ only in values are one *family*, and a
+//! *cluster* is the part of a family that is shown together. An *outlier* is a small group whose block has a much
+//! larger one.
+//!
 //! The entries of each block and action are sorted into [variants](crate::variants). Each cluster of variants is then
 //! described as a [`Group`], and the groups are compared to find the outliers.
 

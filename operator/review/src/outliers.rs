@@ -1,4 +1,9 @@
 //! Finds the small groups of a block that has a large one, and the lines in which they differ from it.
+//!
+//! Such a group is an *outlier*, and a review lists it first. For example, 200 instances of a resource block change a
+//! tag, and one of them also changes its size. The changes of the largest group are called *usual*. Groups are compared
+//! by their [facts](crate::facts), which are the headings and changed attributes of a diff. `grouping` calls this
+//! module for each block and action.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,9 @@
 //! Recognizes the structure of an object's diff by its indentation.
 //!
+//! The input is the text that a plan prints for one object, and `facts` uses the result to find the changed attributes.
+//! An *item* is one attribute, nested block or comment with all of its lines. A line's *sign* is its leading `+`, `-`
+//! or `~`.
+//!
 //! User text is quoted, or indented within a heredoc, so it cannot imitate a marker or an attribute.
 
 use crate::address::unquoted;
@@ -133,6 +137,8 @@ pub(crate) fn items<'l, 'a>(lines: &'l [Line<'a>]) -> Vec<&'l [Line<'a>]> {
 }
 
 /// An item without the old values that become unknown, in a form that is only compared. `None` if all values are known.
+///
+/// For example, `~ id = "a" -> (known after apply)` and `~ id = "b" -> (known after apply)` give the same result.
 pub(crate) fn outcome(item: &[Line]) -> Option<String> {
     if !item.iter().any(|line| line.is_unknown) {
         return None;

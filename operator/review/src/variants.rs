@@ -1,5 +1,8 @@
 //! Compares the entries of one block and action by their [facts](crate::facts).
 //!
+//! A *fact* is one heading or changed attribute in the diff of an object. `grouping` uses the result to show the
+//! instances of one resource block as a few groups.
+//!
 //! Entries with equal facts are one *variant*. Variants that change the same attributes, and differ only in values, are one
 //! *family*. A *cluster* is a set of variants that becomes one group.
 //!
@@ -19,7 +22,8 @@ use crate::{
     outliers::OUTLIER_RATIO,
 };
 
-/// The smallest group of similar changes.
+/// The smallest group of similar changes. It is also the divisor in the tests for a *usual* value or part, which more
+/// than a quarter of a family's entries must have.
 const MIN_SIMILAR: usize = 4;
 
 /// Entries with equal facts. It stores only hashes, because the facts of a large plan take too much memory.
@@ -162,6 +166,9 @@ fn value_hashes(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
 /// Hashes of the *parts* of the facts: of each line, or of its two sides if it has the form `old -> new`.
 ///
 /// A value can differ in all instances, and still have a part that is unusual in one of them. Only these hashes show that.
+///
+/// For example, each of 50 instances changes `size` from a different old value. The new value is `"large"` in 49 of
+/// them, and `"huge"` in one. All 50 lines differ, but the last instance lacks a part that the others share.
 fn part_hashes(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
     let has_parts = |fact: &&Fact| fact.text.contains('\n') || fact.text.contains(" -> ");
     let mut parts = Vec::new();
@@ -226,6 +233,9 @@ fn combine_similar<'a>(family: &[&'a Variant], family_size: usize) -> Vec<Vec<&'
 ///
 /// If more than a quarter of the entries agree on a value, every value at that position is significant. Otherwise, only
 /// a value that is much rarer than the most frequent one is.
+///
+/// Variants are combined only if these values are equal. For example, if 45 of 50 instances get the same size, each
+/// other size is significant. If all 50 get a different name, no name is.
 fn significant_values(family: &[&Variant], family_size: usize) -> Vec<Vec<(usize, u64)>> {
     let mut significant = vec![Vec::new(); family.len()];
     for (position, first) in family[0].values.iter().enumerate() {

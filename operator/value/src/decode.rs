@@ -1,4 +1,8 @@
 //! The decoding rules that JSON and MessagePack share: container structure, error paths and limits.
+//!
+//! Each decoder implements the required methods of [`Format`], and inherits the provided ones for containers. A *type
+//! wrapper* is the pair of a type and a value that both encodings use where the declared type is `any`. The *budget*
+//! ([`DecodeBudget`]) is the memory that the decoded value may still use.
 
 use std::{borrow::Cow, collections::BTreeMap, fmt, sync::Arc};
 

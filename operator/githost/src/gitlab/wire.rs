@@ -32,6 +32,9 @@ pub(super) struct MergeRequest {
 }
 
 /// The fields of a single merge request that determine which pipeline gates it.
+///
+/// GitLab can require that pipeline to succeed before the merge, so a commit status must be posted in it to block the
+/// merge. This type is unrelated to the gate of a Workspace.
 #[derive(Deserialize)]
 pub(super) struct Gate {
     sha: Option<String>,

@@ -134,6 +134,7 @@ fn has_next_page(response: &ApiResponse, number: usize, count: usize, received: 
     let total = response
         .header("x-total-count")
         .and_then(|total| total.parse::<usize>().ok());
+    // An empty page therefore ends the listing only if the pages so far had capacity for the whole total.
     let may_have_more = |total: usize| count > 0 || number * GITEA_PAGE_SIZE < total;
     let is_incomplete = total.is_some_and(|total| received < total && may_have_more(total));
     has_link || has_number || is_incomplete

@@ -1,5 +1,8 @@
 //! Answers the queries of an installer that uses this one as its upstream cache.
 //!
+//! This is the server side: the operator's installer supplies packages to the installers in Jobs, whose side is
+//! [`super::import`]. A query names one installation method, which is a registry or a mirror.
+//!
 //! Queries are untrusted. They can install only what a run in this process could: an allowed provider, from one of this
 //! installer's methods, with its credentials, checks and limits.
 

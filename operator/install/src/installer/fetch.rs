@@ -1,4 +1,9 @@
 //! Installs from a remote method: reuses a cached package, or downloads and verifies one.
+//!
+//! A remote method is a registry, a network mirror or an OCI mirror. A download must match both the hashes that its
+//! source lists and the *locked* hashes, which come from `.terraform.lock.hcl`. A `zh:` hash covers the archive, and an
+//! `h1:` hash covers the unpacked files. [`super::turns`] explains the *slots* and *turns* that limit concurrent
+//! downloads.
 
 use std::{
     path::{Path, PathBuf},

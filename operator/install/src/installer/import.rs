@@ -1,5 +1,9 @@
 //! Obtains versions and packages from an upstream cache, and decides when to use an installation method directly instead.
 //!
+//! This is the client side: the installer in a run's Job asks the operator's installer, which is its [`UpstreamCache`].
+//! To use a method *directly* is to contact its registry or mirror from this process. [`super::export`] is the server
+//! side.
+//!
 //! The cache is asked once for each method, and uses that method on this installer's behalf. If it answers that a remote
 //! location lacks a package, that answer is final: the next method is tried without any network access from this process.
 //! A failure of the cache never counts as such an answer, because the next method might supply a different package.

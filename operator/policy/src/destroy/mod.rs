@@ -1,5 +1,9 @@
 //! Predicts whether a rule can match a destroy plan that does not exist yet.
 //!
+//! The reconciler uses the prediction to decide whether the destroy of a Workspace could finish in a terminating
+//! namespace, where a PlanApproval or a Job can no longer be created. This module describes all possible destroy plans
+//! as [`Estimate`]s, which are sets of possible values. `expression::predict` then evaluates the rule for them.
+//!
 //! The number of changes and their addresses, types and values are unknown. What is known is the kind of each change: a destroy
 //! only removes objects, and can invoke the actions that their removal triggers.
 

@@ -1,4 +1,11 @@
 //! Checks the names in an expression, and wraps each operand in a call to the meter.
+//!
+//! The *meter* ([`super::meter`]) adds up the cost of an evaluation, and rejects values that are masked, unknown or
+//! absent. The [`Access`] of an operand selects the call: `plan.deletes > 0` becomes `@read(@use(@read(plan).deletes) >
+//! @use(0))`. This happens once, when the expression is compiled.
+//!
+//! The parser has already expanded each CEL macro, such as `all` or `map`, to a loop that is called a *comprehension*.
+//! Its *step* runs for each element and updates the *accumulator*, a hidden variable that holds the result.
 
 use std::mem;
 

@@ -1,4 +1,8 @@
 //! The functions that an instrumented expression calls. They count its cost and reject unavailable values.
+//!
+//! [`super::instrument`] inserts these calls around each operand, because the `cel` crate has no cost limit of its own.
+//! A value is *unavailable* if it is masked, unknown until the apply, or absent from the plan's JSON. An expression
+//! that needs such a value must fail instead of returning a result.
 
 use std::{
     collections::BTreeMap,

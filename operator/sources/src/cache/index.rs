@@ -1,4 +1,9 @@
 //! Maps a source and revision, or the inputs of a derived tree, to cached content.
+//!
+//! The cache names its entries by the digest of their files, which is unknown before a download. This index lets a
+//! download of a known revision find its entry. A *derived* tree is the result of a merge or of Flux's filter (see
+//! [`crate::derive`]). The [`Substitutions`] of a tree are the links and invalid names that unpacking replaced or
+//! omitted.
 
 use std::{fs, sync::Arc};
 

@@ -1,4 +1,9 @@
 //! Converts between cached content and the entries of the commit that it was unpacked from.
+//!
+//! The two differ, because unpacking replaces each symbolic link with a copy of its target, and each entry with an
+//! invalid name with a marker file. It records those changes as the content's `substitutions`. A merge and Flux's
+//! filter must work on the committed entries, so [`Blobs::list`] undoes the changes, and [`Blobs::unpack`] makes them
+//! again for the result.
 
 use std::{
     collections::BTreeMap,

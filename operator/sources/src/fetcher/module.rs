@@ -1,4 +1,8 @@
 //! Downloads the package of a module call, and creates or verifies its pin.
+//!
+//! A [`Pin`] records the version, revision and digest that a source resolved to. Later downloads use it to get the same
+//! files, or to fail if the source has changed. A *package* is the whole repository or archive, of which the module can
+//! be a subdirectory.
 
 use ashlar_addr::{Constraints, Version};
 use ashlar_config::source::{ModuleSource, RegistryModule, RemotePackage};

@@ -90,8 +90,9 @@ impl GitClient {
         // Contact the server even for a cached commit, so that it checks the caller's access.
         let (remote, target) = self.resolve(&address, &source.reference)?;
 
-        // The last part of the index key. If the source asks for submodules, the download is indexed only if the commit has
-        // none, because a cache hit would skip the access checks of their servers.
+        // A cache hit would skip the access checks of the submodules' servers, so a download that includes submodules
+        // is never indexed. If the source asks for submodules, it may use only an index entry for a commit that has
+        // none. This last part of the index key distinguishes those entries.
         let submodule_key = if source.submodules {
             "has no submodules"
         } else {

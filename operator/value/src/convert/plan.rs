@@ -1,4 +1,9 @@
 //! Plans a conversion from the source and target types.
+//!
+//! A [`Plan`] here is unrelated to a Terraform plan. It says how to convert each member of a value, and [`super::run`]
+//! executes it. For example, the plan from `tuple([string, number])` to `list(string)` keeps the first element and
+//! converts the second. The *dynamic* type is Terraform's `any`. To *unify* types is to find one to which all of them
+//! convert.
 
 use std::borrow::Cow;
 

@@ -1,5 +1,9 @@
 //! Type unification: finds a common type for several types, such as the arms of a conditional.
 //!
+//! For example, `number` and `string` unify to `string`, and `tuple([string])` and `tuple([string, number])` unify to
+//! `list(string)`. A *member* is an element or an attribute. Tuples and objects are *structural* types, because each
+//! member has its own type.
+//!
 //! Types of the same kind are unified through their members. Most other combinations resolve to one of the inputs.
 
 use std::{
@@ -146,6 +150,8 @@ fn same_layout(a: &Type, b: &Type) -> bool {
 /// are ordered by the position of their last more general type, then by input order.
 ///
 /// [`generality`] is not transitive, so it can have cycles. Types in or below a cycle never join a tier, and are omitted.
+///
+/// For example, `[number, bool, string]` has the tiers `[string]` and `[number, bool]`.
 fn by_preference<'t>(types: &[&'t Type]) -> Vec<&'t Type> {
     let indexes = || 0..types.len();
     let more_general_than = |ty: &&Type| {

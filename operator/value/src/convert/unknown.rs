@@ -1,4 +1,8 @@
 //! Converts null and unknown values, which have a type and refinements but no content.
+//!
+//! Only the type and the refinements, such as the bounds of a length, must be computed. [`replace_dynamic`] finds the
+//! type: an unknown `list(string)` that is converted to `set(any)` becomes a `set(string)`. [`convert_unknown`] then
+//! transfers the refinements that remain true.
 
 use std::borrow::Cow;
 

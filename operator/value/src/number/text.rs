@@ -1,4 +1,8 @@
 //! Formats numbers as decimals, using exact integer division by a power of ten.
+//!
+//! A number is stored as `mantissa · 2^exponent`. It is first rounded to an integer `multiple` of `10^place`, and then
+//! written as `digits` with the position of the decimal `point`. For example, 12.5 is the multiple 125 at place -1,
+//! which gives the digits `125` with the point at 2, meaning `0.125 · 10^2`.
 
 use std::{f64::consts::LOG10_2, fmt};
 
@@ -136,10 +140,15 @@ fn nearest_multiple(float: &Float, place: i64) -> (UBig, i64) {
     (Neighbors::of(&float.mantissa * scale, &unit).nearest(), place)
 }
 
-/// Finds the shortest decimal `m · 10^n` within half a unit in the last binary place.
+/// Finds the shortest decimal `m · 10^n` that rounds to this number at its precision, and returns `(m, n)`.
 ///
-/// The search starts at the first power of ten that is wider than this interval. At most one of its multiples is inside,
-/// so a shorter decimal can only be that multiple without its trailing zeros. Two places lower there is always a match.
+/// The decimals that round to it form an interval: half a unit of its last binary place in each direction. For example,
+/// the binary number nearest to 0.1 is not exactly 0.1, but 0.1 is in its interval, so the result is `(1, -1)` or an
+/// equal decimal with trailing zeros.
+///
+/// The search tries the multiples of one power of ten after another, in descending order. It starts at the first power
+/// that is wider than the interval. At most one of its multiples is inside, so a shorter decimal can only be that
+/// multiple without its trailing zeros. Two places lower there is always a match.
 fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
     // `halves` is the number in halves of its last binary place, so the interval extends by one in each direction. Scaled to
     // the current decimal place, that distance is `tolerance / unit`.

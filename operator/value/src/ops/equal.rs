@@ -32,6 +32,7 @@ fn result_marks(a: &Value, b: &Value) -> Marks {
 /// Whether the values are equal, or `None` if that depends on an unknown part. Types are compared only at the root, which
 /// keeps the time linear.
 fn decide(a: &Value, b: &Value) -> Option<bool> {
+    // Depth 0 is a primitive, a null or an unknown, which needs no separate comparison of types.
     if a.depth() == 0 || b.depth() == 0 {
         compare_contents::<false>(a, b)
     } else if has_undecided_type(a) || has_undecided_type(b) {

@@ -1,5 +1,9 @@
 //! Finds the prefix of a string that cannot change when more text is appended.
 //!
+//! A template such as `"app-${unknown}"` has an unknown result, but its start is known and is recorded as a refinement.
+//! Strings are normalized to Unicode NFC, so the unknown text can change the end of that start: `e` followed by a
+//! combining acute accent becomes `é`. The safe prefix of `cafe` is therefore `caf`, whereas `app-` is safe as a whole.
+//!
 //! The result is sent to providers, so it must match go-cty's exactly, including the effects of Go's Unicode tables.
 //!
 //! Behavior reference: go-cty `ctystrings.SafeKnownPrefix`.

@@ -1,4 +1,9 @@
 //! Adds refinements to unknown values, and computes the range of any value.
+//!
+//! A [`Refinement`] is what is already known about an unknown value: that it is not null, the prefix of a string, or
+//! the bounds of a number or of a collection's length. It lets a plan decide a condition such as `x != null` before the
+//! apply. The *range* of a value is the same information for any value, so the range of 5 has the minimum and maximum
+//! 5.
 
 use std::{cmp::Ordering, sync::Arc};
 

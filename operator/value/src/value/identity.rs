@@ -1,4 +1,7 @@
 //! A comparison whose time does not grow with the size of a collection, for caches.
+//!
+//! The evaluator and the planner reuse an earlier result if its inputs are identical. `==` is unsuitable for that: it
+//! can take time in proportion to a collection's size, and it ignores the precision of numbers and the sign of zero.
 
 use std::sync::Arc;
 

@@ -15,6 +15,9 @@ pub(super) enum Side {
 }
 
 /// Whether comparing a count, which is on this `side`, with `bound` always has the same result.
+///
+/// A count is never negative. For example, `count >= 0` is always true and `count < 0` is always false, whereas `count
+/// > 0` depends on the plan.
 pub(super) fn is_constant(operator: &str, side: Side, bound: &IdedExpr) -> bool {
     let bound = match &bound.expr {
         Expr::Literal(LiteralValue::Int(number)) => *number.inner() as f64,

@@ -1,5 +1,10 @@
 //! Evaluates an expression for all plans of some kind at once, to prove that it is false for each of them.
 //!
+//! `destroy` uses this for a destroy that is not planned yet. There, `plan.creates` is exactly 0, so `plan.creates > 0`
+//! is always false. `plan.deletes` can be any integer, so `plan.deletes > 0` can be any bool, and nothing is proved.
+//! The tree is *instrumented*: it contains the calls, such as `@read` and `@use`, that the [parent module](super)
+//! describes.
+//!
 //! Each node of the instrumented tree gets an [`Estimate`] of its results. An operation on exact operands is left to the real
 //! evaluator. Only the operations in this file have estimates for other operands, and all others are inconclusive.
 //!

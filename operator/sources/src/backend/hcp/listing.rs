@@ -1,5 +1,8 @@
 //! Lists the workspaces that a `cloud` block or a `remote` backend admits, by their tags, project or name prefix.
 //!
+//! A block *admits* the HCP Terraform workspaces that its `workspaces` block selects. The list is used to verify the
+//! selected workspace, and to suggest names in errors.
+//!
 //! The tags are sent to the server as filters instead of being compared here, because workspaces also inherit the tags of
 //! their project.
 

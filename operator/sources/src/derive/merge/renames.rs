@@ -1,5 +1,9 @@
 //! Finds files that one side renamed without changing them, so that the other side's edits follow them.
 //!
+//! The two *sides* of a merge are the target branch and the head of a pull request, and the *ancestor* is their merge
+//! base. For example, the target renames `a.tf` to `b.tf`, and the head edits `a.tf`. [`align`] moves the file to
+//! `b.tf` in the ancestor and the head too, so that `entries` sees an ordinary edit of `b.tf`.
+//!
 //! Git also pairs files that are only similar. Here, such a rename is a deletion and an addition, so an edit on the
 //! other side becomes a conflict and is never applied to the wrong file.
 
