@@ -208,9 +208,10 @@ impl Lookups {
         self.not_before
     }
 
-    /// Notes that the result of the last fetch is not used. The next fetch then makes its own lookup, because the events
-    /// that [`Self::start`] has cleared are still unanswered.
+    /// Notes that the result of the last fetch is not used. A poll that it served is due again. The next fetch makes its
+    /// own lookup, because the events that [`Self::start`] has cleared are still unanswered.
     pub(super) fn discard(&mut self) {
+        self.started_at = None;
         self.has_own_event = true;
     }
 
