@@ -280,7 +280,9 @@ fn check_hostile_request(fixture: &Fixture, bob: &User<'_>) -> Result<()> {
     host.add_comment(number, "bob", "Please look, @alice .")?;
     eventually("Gitea lists a real mention", || Ok(mentions()? == Some(1)))?;
 
+    // The first comment can be from before the other previews ended. The final one is posted before the success.
     fixture.wait_status(&commit, StatusState::Success)?;
+    let comment = fixture.wait_comment(number, &[])?;
     host.edit_comment(comment.id, OWNER, "Nothing is destroyed.")?;
     let forged = Status {
         target_url: None,
