@@ -5,7 +5,6 @@
 
 use std::{
     fs::File,
-    net::TcpListener,
     path::Path,
     process::{Child, Command, Stdio},
 };
@@ -53,14 +52,7 @@ fn source_controller(namespace: &Namespace) -> Result<Controller> {
     namespace.bench.private_cluster()?;
     install_crds(namespace, &tool("ASHLAR_FLUX_DEFINITIONS")?)?;
     let directory = temporary_directory()?;
-    let ports: Vec<TcpListener> = (0..3)
-        .map(|_| TcpListener::bind(("127.0.0.1", 0)))
-        .collect::<std::io::Result<_>>()?;
-    let addresses = ports
-        .iter()
-        .map(|port| port.local_addr().map(|address| address.to_string()))
-        .collect::<std::io::Result<Vec<String>>>()?;
-    drop(ports);
+    let addresses = ashlar_testkit::ports::reserve_many::<3>()?.map(|port| format!("127.0.0.1:{port}"));
     let mut command = Command::new(tool("ASHLAR_FLUX_SOURCE_CONTROLLER")?);
     command
         .arg("--storage-path")

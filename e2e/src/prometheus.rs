@@ -4,7 +4,7 @@ use std::{
     env,
     fs::{self, File},
     io::{Read, Write},
-    net::{TcpListener, TcpStream},
+    net::TcpStream,
     process::{Child, Command},
 };
 
@@ -24,7 +24,7 @@ impl Prometheus {
     /// Scrapes `target` twice a second.
     pub fn start(target: &str) -> Result<Self> {
         let directory = tempfile::tempdir()?;
-        let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+        let address = ashlar_testkit::ports::reserve()?.to_string();
         let config = json!({
             "global": {"scrape_interval": "500ms"},
             "scrape_configs": [{"job_name": "ashlar", "static_configs": [{"targets": [target]}]}],

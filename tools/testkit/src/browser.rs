@@ -1,6 +1,5 @@
 //! Headless Chromium, driven through WebDriver. It can reach only loopback.
 
-use std::net::TcpListener;
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -49,10 +48,7 @@ impl Browser {
         let Some((chromium, driver)) = process::find("chromium").zip(process::find("chromedriver")) else {
             return Ok(None);
         };
-        let (directory, port) = (
-            tempfile::tempdir()?,
-            TcpListener::bind("127.0.0.1:0")?.local_addr()?.port(),
-        );
+        let (directory, port) = (tempfile::tempdir()?, crate::ports::reserve()?.port());
         let mut command = Command::new(driver);
         command
             .arg(format!("--port={port}"))

@@ -35,6 +35,7 @@ pub mod network;
 pub mod object_server;
 pub mod oidc;
 pub mod operator_clock;
+pub mod ports;
 pub mod process;
 pub mod receiver;
 pub mod release;

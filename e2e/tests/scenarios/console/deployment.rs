@@ -35,8 +35,8 @@ pub(super) struct HostedConsole {
 pub(super) fn start(bench: &Bench) -> Result<(Issuer, HostedConsole, HostedConsole)> {
     let cluster = bench.private_cluster()?;
     let listeners = [
-        TcpListener::bind("127.0.0.1:0")?,
-        TcpListener::bind("127.0.0.1:0")?,
+        TcpListener::bind(ashlar_testkit::ports::reserve()?)?,
+        TcpListener::bind(ashlar_testkit::ports::reserve()?)?,
     ];
     let ports = [
         listeners[0].local_addr()?.port(),

@@ -60,7 +60,7 @@ fn the_responses_of_common_issuers_are_accepted_and_an_error_names_its_field() -
         secret: "secret".to_owned(),
     };
     let (port, values) = (
-        TcpListener::bind("127.0.0.1:0")?,
+        TcpListener::bind(ashlar_testkit::ports::reserve()?)?,
         "console.readOnly=true".to_owned(),
     );
     let console = HostedConsole::start(&bench, (&issuer.url, &issuer.certificate), &client, port, values)?;

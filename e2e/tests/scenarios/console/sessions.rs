@@ -47,7 +47,7 @@ fn start_console(bench: &Bench, issuer: &ScriptedIssuer) -> Result<HostedConsole
         id: "console".to_owned(),
         secret: "secret".to_owned(),
     };
-    let port = TcpListener::bind("127.0.0.1:0")?;
+    let port = TcpListener::bind(ashlar_testkit::ports::reserve()?)?;
     let values = "console.readOnly=true".to_owned();
 
     HostedConsole::start(bench, (&issuer.url, &issuer.certificate), &client, port, values)

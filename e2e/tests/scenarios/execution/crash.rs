@@ -58,9 +58,7 @@ fn a_killed_operators_run_is_recovered_without_duplicates() -> Result<()> {
         &json!({"id": "pot-slow-0", "type": "kiln_pot", "name": "slow", "attributes": {}}),
     )?;
 
-    let address = std::net::TcpListener::bind("127.0.0.1:0")?
-        .local_addr()?
-        .to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let _second = Operator::start_after_crash(&namespace, &["--metrics-address", &address])?;
     let workspace = namespace.wait(kiln::NAME, "the uncertain change is reported", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())

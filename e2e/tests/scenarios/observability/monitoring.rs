@@ -3,7 +3,6 @@
 use std::{
     collections::BTreeSet,
     fs::{self, File},
-    net::TcpListener,
     process::Command,
 };
 
@@ -19,7 +18,7 @@ resource "random_pet" "second" { prefix = sensitive("correct-horse") }
 "#;
 
 fn free_address() -> Result<String> {
-    Ok(TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string())
+    Ok(ashlar_testkit::ports::reserve()?.to_string())
 }
 
 fn spec(policy: &str, execution: &str) -> Value {

@@ -2,7 +2,7 @@
 
 mod summaries;
 
-use std::{fs, net::TcpListener, time::Duration};
+use std::{fs, time::Duration};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, message, reason, scrape};
@@ -227,7 +227,7 @@ fn failures_are_reported_without_the_url() -> Result<()> {
         Namespace::new(&Bench::open()?, "undelivered")?,
         Receiver::start()?,
     );
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let operator = Operator::start(&namespace, &["--metrics-address", &address])?;
     receiver.answer_next([Answer::Status(410), Answer::Redirect(receiver.url("/moved"))]);
     notify(&namespace, HOOK, &receiver, json!({"type": "Webhook"}))?;

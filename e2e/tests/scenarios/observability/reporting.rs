@@ -1,9 +1,6 @@
 //! What the operator reports: events, probes, and the status of objects that it cannot decode.
 
-use std::{
-    io::Write,
-    net::{TcpListener, TcpStream},
-};
+use std::{io::Write, net::TcpStream};
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, eventually};
@@ -93,7 +90,7 @@ fn a_restart_with_new_settings_retries_a_failed_plan() -> Result<()> {
 #[test]
 fn the_operator_is_ready_only_if_it_can_list_workspaces() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "probes")?;
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let status = |path: &str| {
         let mut stream = TcpStream::connect(&address).ok()?;
         stream

@@ -1,7 +1,6 @@
 //! Periodic checks that share provider processes.
 
 use std::{
-    net::TcpListener,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -80,7 +79,7 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
         format!("watchNamespaces[1]={}", other.name),
     ];
     let team = Namespace::with_values(&bench, "sharing", &values)?;
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let operator = Operator::start(&team, &["--metrics-address", &address])?;
     let metric = |series: &str| read_metric(&address, series);
     let attempts = |result: &str| metric(&format!("ashlar_shared_check_total{{result=\"{result}\"}}"));
@@ -194,7 +193,7 @@ fn a_partial_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() -
     let bench = Bench::open()?;
     let values = ["warmProviders.shareForChecks=true".to_owned()];
     let team = Namespace::with_values(&bench, "attempts", &values)?;
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let _operator = Operator::start(&team, &["--metrics-address", &address])?;
     let attempts = |result: &str| {
         read_metric(

@@ -1,7 +1,5 @@
 //! Providers that run as sidecars of the operator and listen on a Unix socket or on TCP.
 
-use std::net::TcpListener;
-
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, Sidecar, World, condition, reason};
 use serde_json::{Value, json};
@@ -62,7 +60,7 @@ struct Addresses {
 impl Addresses {
     fn new() -> Result<Self> {
         let directory = tempfile::Builder::new().prefix("s").tempdir_in("/tmp")?;
-        let free = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+        let free = ashlar_testkit::ports::reserve()?;
         Ok(Self {
             random: format!("unix:{}", directory.path().join("random").display()),
             kiln: format!("tcp:{free}"),
@@ -242,7 +240,7 @@ output "pid" { value = split(" ", data.snoop_read.process.content)[0] }
 "#;
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "sidecar-restart")?;
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let _sidecar = Sidecar::start(&bench, SNOOP, &format!("tcp:{address}"), namespace.world.path())?;
     let offered = json!({SNOOP: {"network": "tcp", "address": address, "protocol": 6, "version": "1.0.0"}});
     let _operator = Operator::start(&namespace, &["--sidecars", &offered.to_string()])?;

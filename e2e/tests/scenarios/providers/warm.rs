@@ -1,7 +1,7 @@
 //! Provider process reuse. A Workspace's next run starts no provider unless it must see the present, and no process
 //! outlives its Workspace or the operator.
 
-use std::{collections::BTreeMap, net::TcpListener};
+use std::collections::BTreeMap;
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, scrape};
@@ -43,7 +43,7 @@ fn metrics(address: &str) -> Result<BTreeMap<String, u64>> {
 fn the_next_plan_of_a_workspace_starts_no_provider() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "warm")?;
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let operator = Operator::start(&namespace, &["--metrics-address", &address])?;
     namespace.apply(&workspace("pets"))?;
     namespace.wait_for("pets", "Ready", "True")?;

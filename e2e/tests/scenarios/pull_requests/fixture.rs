@@ -1,6 +1,6 @@
 //! A namespace and an operator that are connected to a Git host, and waits for the reports on a pull request.
 
-use std::{cell::RefCell, net::TcpListener, thread::sleep, time::Instant};
+use std::{cell::RefCell, thread::sleep, time::Instant};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually};
@@ -40,7 +40,7 @@ impl<H: GitHost> Fixture<H> {
     /// Like [`Self::start`], for a namespace in which the chart has just been installed.
     pub(super) fn start_in(namespace: Namespace, host: H) -> Result<Self> {
         let installed_at = Instant::now();
-        let webhook_address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+        let webhook_address = ashlar_testkit::ports::reserve()?.to_string();
         let fixture = Self {
             operator: Operator::start(&namespace, &["--webhook-address", &webhook_address])?,
             namespace,

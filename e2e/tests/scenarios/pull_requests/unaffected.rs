@@ -1,7 +1,5 @@
 //! A preview causes no work in the Workspaces that it does not affect, and still finds each one that it does.
 
-use std::net::TcpListener;
-
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::scrape;
 use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StatusState};
@@ -20,7 +18,7 @@ output "next" { value = "shared" }
 
 #[test]
 fn a_preview_reconciles_no_workspace_and_notices_a_new_file() -> Result<()> {
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let fixture = start_github(
         "unaffected",
         &[&format!("extraArgs={{--metrics-address,{address}}}")],

@@ -1,7 +1,5 @@
 //! Retained states, as docs/retained-states.md describes them, and unlocking a state in a terminating namespace.
 
-use std::net::TcpListener;
-
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, eventually, scrape};
 use ashlar_testkit::process;
@@ -75,7 +73,7 @@ fn lock(namespace: &Namespace, secret: &str) -> Result<()> {
 
 /// Starts another replica, which counts immediately.
 fn wait_counted(system: &Namespace, origin: &Namespace) -> Result<()> {
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let _replica = Operator::start(
         system,
         &["--replica-id", "counter", "--metrics-address", &address],

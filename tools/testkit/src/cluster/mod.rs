@@ -12,7 +12,6 @@ pub mod quota;
 mod startup;
 
 use std::fs;
-use std::net::TcpListener;
 use std::os::unix::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -200,7 +199,7 @@ impl Cluster {
 
     fn initialize(directory: &Path, tools: &Tools, variant: Variant) -> Result<Self> {
         let has_node = variant == Variant::ForNode;
-        let [etcd, etcd_peer, api_server, controller_manager] = free_ports()?;
+        let [etcd, etcd_peer, api_server, controller_manager] = crate::ports::reserve_many()?;
         let ports = Ports {
             etcd,
             etcd_peer,
@@ -367,16 +366,4 @@ impl Drop for Cluster {
             let _ = self.kill_all();
         }
     }
-}
-
-/// Unused ports. They are bound until all are known, so they are distinct.
-fn free_ports<const N: usize>() -> Result<[u16; N]> {
-    let listeners: Vec<TcpListener> = (0..N)
-        .map(|_| TcpListener::bind(("127.0.0.1", 0)))
-        .collect::<std::io::Result<_>>()?;
-    let mut ports = [0; N];
-    for (port, listener) in ports.iter_mut().zip(&listeners) {
-        *port = listener.local_addr()?.port();
-    }
-    Ok(ports)
 }

@@ -1,7 +1,7 @@
 //! moto, a mock of the AWS API.
 
 use std::fs::File;
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::thread::sleep;
@@ -45,7 +45,7 @@ impl Moto {
     pub fn start_with(packages: &Path, options: &Options<'_>) -> Result<Self> {
         let address = match options.address {
             Some(address) => address,
-            None => TcpListener::bind("127.0.0.1:0")?.local_addr()?,
+            None => crate::ports::reserve()?,
         };
 
         let mut command = Command::new(process::need("python3", "run moto")?);

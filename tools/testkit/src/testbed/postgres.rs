@@ -1,7 +1,6 @@
 //! A PostgreSQL server on loopback, with TLS and password authentication.
 
 use std::fs::{self, File};
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::thread::sleep;
@@ -48,10 +47,7 @@ impl Postgres {
             std::os::unix::fs::PermissionsExt::from_mode(0o600),
         )?;
 
-        let (group, port) = (
-            ExitHook::kill_group()?,
-            TcpListener::bind("127.0.0.1:0")?.local_addr()?.port(),
-        );
+        let (group, port) = (ExitHook::kill_group()?, crate::ports::reserve()?.port());
         let log = directory.path().join("log");
         let mut server = unprivileged(&programs.join("postgres"));
         server.args([

@@ -1,7 +1,7 @@
 //! A Vault server in development mode, on loopback.
 
 use std::fs::{self, File};
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -30,10 +30,7 @@ impl Vault {
     /// Returns when the server is unsealed, with a key-value store at `secret`.
     pub fn start(tools: &Tools) -> Result<Self> {
         let (group, home) = (ExitHook::kill_group()?, tempfile::tempdir()?);
-        let (address, log) = (
-            TcpListener::bind("127.0.0.1:0")?.local_addr()?,
-            home.path().join("log"),
-        );
+        let (address, log) = (crate::ports::reserve()?, home.path().join("log"));
         let (mut server, output) = (Command::new(tools.path("ASHLAR_VAULT")?), File::create(&log)?);
         server
             .args(["server", "-dev", "-dev-no-store-token"])

@@ -2,7 +2,7 @@
 
 use std::{
     io::{Read, Write},
-    net::{TcpListener, TcpStream},
+    net::TcpStream,
     time::Duration,
 };
 
@@ -32,7 +32,7 @@ const RELEASE: &str = "release";
 fn a_signed_push_triggers_a_fetch_only_for_its_own_namespace_and_branch() -> Result<()> {
     let other = Namespace::without_release(&Bench::open()?, "hooks-other")?;
     let mut fixture = start_github("hooks", &[&format!("watchNamespaces[1]={}", other.name)])?;
-    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let address = ashlar_testkit::ports::reserve()?.to_string();
     let arguments = ["--webhook-address", address.as_str()];
     fixture.operator = fixture.operator.restart(&fixture.namespace, &arguments)?;
     let (namespace, host) = (&fixture.namespace, &fixture.host);

@@ -1,6 +1,5 @@
 //! An operator with one Repository on a real Gitea.
 
-use std::net::TcpListener;
 use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -45,7 +44,7 @@ pub(crate) fn start(
     let gitea = Gitea::start(tools.path("ASHLAR_GITEA")?)?;
     let scratch = Scratch::new()?;
     let cluster = Cluster::up(&scratch.cluster(), tools)?;
-    let webhook_address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+    let webhook_address = ashlar_testkit::ports::reserve()?;
     let values = [
         format!("providerMirrors={{{}}}", tools.path(mirror)?.display()),
         "sources.permittedNetworks={127.0.0.0/8}".to_owned(),

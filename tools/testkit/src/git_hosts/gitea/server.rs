@@ -1,7 +1,7 @@
 //! The Gitea process, its directory and its access log.
 
 use std::fs::{self, File};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -49,7 +49,7 @@ impl Server {
 
     fn spawn(program: &Path) -> Result<Self> {
         let directory = tempfile::Builder::new().prefix("ashlar-gitea").tempdir()?;
-        let address = TcpListener::bind(("127.0.0.1", 0))?.local_addr()?;
+        let address = crate::ports::reserve()?;
         let settings = SETTINGS
             .replace("%DIRECTORY%", &directory.path().to_string_lossy())
             .replace("%PORT%", &address.port().to_string())

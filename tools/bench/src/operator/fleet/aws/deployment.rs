@@ -1,6 +1,5 @@
 //! One replica and its Workspaces on a new control plane. The replica and each Job run in a container of their own.
 
-use std::net::TcpListener;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::Duration;
@@ -76,7 +75,7 @@ impl<'a> Deployment<'a> {
     fn install(bench: &'a Bench, setup: &Setup) -> Result<Self> {
         let containers = Containers::create(bench.settings.memory)?;
         let mirror = bench.tools.path("ASHLAR_CLOUD_MIRROR")?;
-        let metrics_address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+        let metrics_address = ashlar_testkit::ports::reserve()?;
         let mut values = vec![
             format!("providerMirrors={{{}}}", mirror.display()),
             format!("extraArgs={{--metrics-address,{metrics_address}}}"),
