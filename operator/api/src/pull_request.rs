@@ -197,8 +197,8 @@ pub struct WorkspacePreview {
     pub phase: PreviewPhase,
     /// Hash of everything that the preview depends on. For internal use: if it changes, the operator plans again.
     pub basis: String,
-    /// True if the plan uses files of the target branch that the Workspace does not use yet, so that any commit there causes
-    /// a new preview.
+    /// True if the plan uses files of the target branch that the Workspace does not use yet. Any new commit on that
+    /// branch then causes a new preview.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub uses_other_files: bool,
     /// Condition reason of a failure, such as `InvalidConfiguration`.
@@ -314,7 +314,8 @@ pub struct PreviewPlan {
     /// Time at which another result replaced the plan. Later reviews on the host do not count for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub superseded_at: Option<Time>,
-    /// Addresses by action, which a rejection of the plan holds. If there are many, they are replaced with patterns.
+    /// Addresses of the plan's changes, by action. If the plan is rejected, these changes need approval in later plans
+    /// too. If there are many addresses, they are replaced with patterns.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(with = "BTreeMap<String, Vec<String>>")]
     pub changes: ChangeSet,

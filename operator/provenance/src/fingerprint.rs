@@ -1,15 +1,15 @@
 //! Hashes the values that an apply uses again, other than the arguments of providers.
 //!
-//! An argument that the plan knows is covered by its value, however it was computed. For an unknown or ephemeral
-//! argument, the hash covers the values that its expression refers to. An attribute that nothing reads therefore has
-//! no effect.
+//! If the plan knows an argument, the hash covers its value, however it was computed. An argument that is unknown or
+//! ephemeral is *undetermined*. For such an argument, the hash covers the values that its expression refers to. An
+//! attribute that nothing refers to therefore does not affect the hash.
 //!
 //! The plan's digest covers this hash, so that an approval also fixes the inputs of the values that are computed during
 //! the apply. For example, `name = "${aws_vpc.a.id}-${local.suffix}"` is unknown while the VPC does not exist. The hash
 //! then covers the value of `local.suffix`.
 //!
-//! [`compute`] adds every such *undetermined* expression to a [`Trace`]. It hashes each value that the trace reaches,
-//! and follows the references of those that are themselves undetermined.
+//! [`compute`] adds every undetermined expression to a [`Trace`], which follows references through the configuration.
+//! It hashes each value that the trace reaches. If that value is itself undetermined, its references are followed too.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -122,8 +122,8 @@ fn add_changes<'t>(
             trace.add_body(&context, &config.body, &[Some(name.to_string())]);
         }
 
-        // Only a change that creates an object adds its provisioners. Those that run for a deletion can refer only to
-        // their own object.
+        // Provisioners are traced only for a change that creates an object. Destroy-time provisioners need no trace,
+        // because they can refer only to their own object.
         if block.may_provision {
             for (body, _) in config.provisioner_bodies() {
                 trace.add_body(&context, body, &[]);
@@ -202,8 +202,8 @@ fn add_resource_conditions<'t>(trace: &mut Trace<'t>, module: &Module, config: &
 
 /// Adds the ephemeral resources, because an apply opens all of them.
 ///
-/// One that supplies a provider is skipped, so that its arguments can be renewed. The trace still reaches it if a
-/// change refers to it too.
+/// An ephemeral resource that a provider's arguments refer to is skipped, so that its own arguments, such as
+/// credentials, can be renewed. The trace still reaches it if a change refers to it too.
 fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origins: &Origins) {
     for (module, member) in &walk.tree.members {
         for (resource, config) in &member.module.resources {
@@ -216,8 +216,8 @@ fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origin
     }
 }
 
-/// Hashes the selected value in each instance of its module. Returns whether that determines the value during the
-/// apply.
+/// Hashes the value that `used` refers to, in each instance of its module. Returns true if these hashes determine the
+/// value that the apply will use. Otherwise the caller must follow the references of that value.
 fn add_values(
     key: &[u8],
     walk: &FinishedWalk<'_, '_>,

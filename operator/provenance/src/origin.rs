@@ -22,7 +22,8 @@ use crate::{
     trace::{Context, Trace},
 };
 
-/// A map with a longer key counts as one argument, because the search would copy that key for every value below it.
+/// If a map has a longer key than this, the whole map counts as one argument. Otherwise the search would copy that key
+/// into the path of every value below it.
 const MAX_KEY_BYTES: usize = 256;
 
 /// Everything that an argument refers to, directly or indirectly.
@@ -71,10 +72,10 @@ impl Origins {
     /// `arguments` were evaluated.
     pub fn find(tree: &Tree, arguments: &BlockArguments) -> Self {
         let mut origins = Self::default();
-        let mut applying = BTreeMap::new();
+        let mut applying_cache = BTreeMap::new();
 
-        // `Block::Provider` sorts before `Block::Read`, so the reads that providers refer to are known when the reads
-        // follow.
+        // Only the reads that supply a provider are traced. `Block::Provider` sorts before `Block::Read`, so all
+        // providers have been traced when the loop reaches the first read.
         for (block, value) in arguments {
             if let Block::Read(address) = block
                 && !origins.is_supplier(&address.resource.config())
@@ -85,7 +86,7 @@ impl Origins {
             let mut found = Vec::new();
             for Leaf { path, is_ephemeral } in leaves(value) {
                 let mut origin = trace(tree, block, &selector::of_path(&path));
-                origin.is_read_with_applying = is_read_with_applying(tree, &origin, &mut applying);
+                origin.is_read_with_applying = is_read_with_applying(tree, &origin, &mut applying_cache);
                 origin.uses_applying |= origin.is_read_with_applying && is_ephemeral;
 
                 if origin != Origin::default() {
@@ -120,7 +121,8 @@ impl Origins {
     /// arguments.
     pub fn with_suppliers(&self, mut providers: BTreeSet<ProviderConfig>) -> Vec<&Block> {
         let mut resources = BTreeSet::new();
-        // Each round adds the suppliers of the blocks so far, and the providers of those suppliers.
+        // Each iteration adds the reads that supply the blocks found so far, and the providers of those reads. The loop
+        // ends when it finds no new resource.
         loop {
             let is_used = |block: &Block| match block {
                 Block::Provider(config) => providers.contains(&config.without_key()),
@@ -132,10 +134,10 @@ impl Origins {
                 .filter(|(block, _)| is_used(block))
                 .collect();
 
-            let known = resources.len();
+            let previous_count = resources.len();
             let origins = used.iter().flat_map(|(_, origins)| *origins);
             resources.extend(origins.flat_map(|(_, origin)| origin.resources.iter().cloned()));
-            if resources.len() == known {
+            if resources.len() == previous_count {
                 return used.into_iter().map(|(block, _)| block).collect();
             }
 
@@ -255,7 +257,7 @@ fn is_read_with_applying(tree: &Tree, origin: &Origin, known: &mut BTreeMap<Prov
             return is_dependent;
         }
 
-        // The entry ends the recursion in a configuration with a cycle.
+        // Cache `false` first, so that the recursion ends if the configuration has a cycle.
         known.insert(provider.clone(), false);
         let origin = trace(tree, &Block::Provider(provider.clone()), &[]);
         let is_dependent = origin.uses_applying || is_read_with_applying(tree, &origin, known);

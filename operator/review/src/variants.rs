@@ -1,7 +1,8 @@
 //! Compares the entries of one block and action by their [facts](crate::facts).
 //!
-//! A *fact* is one heading or changed attribute in the diff of an object. `grouping` uses the result to show the
-//! instances of one resource block as a few groups.
+//! An *entry* is the planned change of one object, and a *fact* is one heading or changed attribute in its diff.
+//! `grouping` uses the result to show the instances of one resource block as a few *groups*, each of which a reviewer
+//! sees as one change.
 //!
 //! Entries with equal facts are one *variant*. Variants that change the same attributes, and differ only in values, are one
 //! *family*. A *cluster* is a set of variants that becomes one group.
@@ -22,14 +23,14 @@ use crate::{
     outliers::OUTLIER_RATIO,
 };
 
-/// The smallest group of similar changes. It is also the divisor in the tests for a *usual* value or part, which more
-/// than a quarter of a family's entries must have.
+/// The minimum number of similar entries that are combined. The same number defines *usual*: a value or part is usual
+/// if more than one in `MIN_SIMILAR` (a quarter) of a family's entries have it.
 const MIN_SIMILAR: usize = 4;
 
 /// Entries with equal facts. It stores only hashes, because the facts of a large plan take too much memory.
 pub(crate) struct Variant {
     pub(crate) fingerprint: Fingerprint,
-    /// The fingerprint of the facts' outcomes.
+    /// Like `fingerprint`, but it ignores the old value of each attribute that becomes unknown.
     pub(crate) outcome: Fingerprint,
     /// Positions in the list's entries. There is at least one.
     pub(crate) members: Vec<usize>,
@@ -57,7 +58,7 @@ impl Cluster<'_> {
     }
 }
 
-/// The variants of one block and action, by the fingerprints of their family and of themselves.
+/// The variants of one block and action. The outer key is the family's fingerprint, and the inner key is the variant's.
 #[derive(Default)]
 pub(crate) struct Families {
     variants: BTreeMap<Fingerprint, BTreeMap<Fingerprint, Variant>>,
@@ -90,12 +91,12 @@ impl Families {
             let family: Vec<&Variant> = family.values().collect();
             let family_size = family.iter().map(|variant| variant.members.len()).sum();
 
-            let parts = if similar == Similar::Combined && family.len() >= MIN_SIMILAR {
+            let variant_sets = if similar == Similar::Combined && family.len() >= MIN_SIMILAR {
                 combine_similar(&family, family_size)
             } else {
                 family.iter().map(|variant| vec![*variant]).collect()
             };
-            clusters.extend(parts.into_iter().map(|variants| Cluster {
+            clusters.extend(variant_sets.into_iter().map(|variants| Cluster {
                 variants,
                 family_size,
             }));
@@ -195,7 +196,8 @@ struct Likeness {
     usual_parts: Vec<u64>,
 }
 
-/// Combines the single entries that differ only where most entries do, as in a name or an ID.
+/// Splits a family into clusters. Variants with a single entry are combined if they differ only in attributes that
+/// differ in most entries, such as a name or an ID. Every other variant is a cluster of its own.
 fn combine_similar<'a>(family: &[&'a Variant], family_size: usize) -> Vec<Vec<&'a Variant>> {
     let mut part_counts = HashMap::<u64, usize>::new();
     for variant in family {

@@ -59,24 +59,24 @@ impl Writer {
             }
 
             json = rest;
-            let before = self.depth;
+            let old_depth = self.depth;
             match byte {
                 b' ' | b'\t' | b'\n' | b'\r' => {
-                    // Indentation makes up much of a state file.
+                    // Skip four spaces at a time, because indentation makes up much of a state file.
                     while let Some(rest) = json.strip_prefix(b"    ") {
                         json = rest;
                     }
                     continue;
                 }
-                b'[' | b'{' if before == MAX_DEPTH => return None,
+                b'[' | b'{' if old_depth == MAX_DEPTH => return None,
                 b'[' | b'{' => self.depth += 1,
-                b']' | b'}' => self.depth = before.saturating_sub(1),
+                b']' | b'}' => self.depth = old_depth.saturating_sub(1),
                 b'"' => self.in_string = true,
                 _ => {}
             }
 
             if self.is_indented {
-                self.separate(*byte, before.min(self.depth));
+                self.separate(*byte, old_depth.min(self.depth));
             }
             self.out.push(*byte);
         }
@@ -168,7 +168,7 @@ fn plain_length(text: &[u8]) -> usize {
             .fold(false, |any, special| any | (special == byte))
     };
 
-    // Without early exits, the compiler tests a whole chunk at once.
+    // `fold` has no early exit, unlike `any`, so the compiler can test all 16 bytes with vector instructions.
     let is_plain = |chunk: &&[u8; 16]| !chunk.iter().fold(false, |any, byte| any | is_special(byte));
     let skipped = text.as_chunks().0.iter().take_while(is_plain).count() * 16;
     let remaining = text[skipped..]

@@ -1,4 +1,5 @@
-//! States outside the cluster: the module's own backend, and the replica.
+//! States outside the cluster: the module's own backend, and the *replica*, a copy of the state that Ashlar writes to
+//! object storage.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,8 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The warning of a cut-over from HCP Terraform, which the operator and the kubectl plugin share.
+/// The warning for a *cut-over* from HCP Terraform, which copies the state from there into the cluster. The operator
+/// and the kubectl plugin both show it.
 pub const HCP_CUTOVER_ADVICE: &str = "HCP Terraform's own runs must stop: lock its workspace after the cut-over, and remove its \
     VCS connection and run triggers. Ashlar does not update the state there, so tfe_outputs and terraform_remote_state read \
     stale outputs.";
@@ -75,8 +77,8 @@ pub struct ReplicaSettings {
     /// the module's backend. Credentials belong in `spec.env`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub config: BTreeMap<String, String>,
-    /// If true, the replica is written even with `spec.state.encryption` or OpenTofu's state encryption, neither of which
-    /// protects it. Defaults to false.
+    /// If true, the replica is written even if the state is encrypted with `spec.state.encryption` or OpenTofu's state
+    /// encryption. The replica itself is not encrypted by either. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_plaintext: bool,
 }

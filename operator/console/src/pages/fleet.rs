@@ -35,7 +35,8 @@ use crate::{
 };
 
 pub(super) const PAGE_SIZE: usize = 50;
-/// The number of lines that explain why a search for an address may have missed Workspaces.
+/// The maximum number of *gaps* to show. A gap is a line that explains why a search for a resource address may have
+/// missed Workspaces.
 const MAX_GAPS: usize = 6;
 /// A row shows this many of the addresses that a search has found.
 const MAX_ADDRESSES: usize = 3;
@@ -53,7 +54,7 @@ pub(super) struct Listing {
     pub(super) has_access: bool,
     /// The namespaces that are shown. Set only if the user may have access to others, which could not be discovered.
     pub(super) found: Option<Vec<String>>,
-    /// The namespaces that were listed. An empty one stands for all.
+    /// The namespaces that were listed. An empty name stands for the whole cluster.
     pub(super) scope: Vec<String>,
     /// The header that makes the browser remember the selected namespace, if it does not yet.
     cookie: Option<[(&'static str, String); 1]>,

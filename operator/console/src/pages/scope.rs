@@ -1,8 +1,10 @@
 //! Finds the namespaces in which a user may list Workspaces. Kubernetes has no request for that.
 //!
-//! Without a selected namespace, a list covers those in `--namespaces`, or else the whole cluster if the user may list
-//! it. Failing that, the console tries each namespace that it knows of: those that the browser has opened before, that
-//! of the kubeconfig, and those that the user can list. A *fleet* is the watch that supplies the rows of one namespace.
+//! If the user has selected no namespace, a list covers the namespaces in `--namespaces`. Without that flag, it covers
+//! the whole cluster. If the user may not list Workspaces cluster-wide, the console tries each namespace that it knows
+//! of: the namespaces that the browser has opened before, the kubeconfig's default, and any that the user can list.
+//!
+//! A *fleet* is the watch that supplies the rows of one namespace, or of the whole cluster.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +22,8 @@ use crate::{
     problem::{Problem, Result},
 };
 
-/// Lists the namespaces that this browser has opened. It is only a hint, because each is authorized again.
+/// The cookie that lists the namespaces which this browser has opened. It is only a hint, because access to each
+/// namespace is checked again.
 const COOKIE: &str = "ashlar-namespaces";
 const MAX_REMEMBERED: usize = 20;
 const MAX_CANDIDATES: u32 = 100;
@@ -114,7 +117,8 @@ fn remembered(headers: &HeaderMap) -> impl Iterator<Item = &str> {
     names.filter(|name| is_valid_name(name)).take(MAX_REMEMBERED)
 }
 
-/// The header that adds a valid `namespace` to the remembered ones.
+/// The header that adds `namespace` to the cookie, or `None` if it is empty or already there. The caller must have
+/// validated the name.
 pub(super) fn remember(headers: &HeaderMap, namespace: &str) -> Option<[(&'static str, String); 1]> {
     if namespace.is_empty() || remembered(headers).any(|name| name == namespace) {
         return None;

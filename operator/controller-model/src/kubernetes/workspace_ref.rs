@@ -8,7 +8,8 @@ use kube::{Resource, ResourceExt};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// The length limit of a label value, in which Terraform's backend stores the suffix.
+/// The length limit of the suffix of a state Secret's name. Terraform's backend also stores the suffix as a label
+/// value.
 const MAX_SUFFIX_BYTES: usize = 63;
 /// How much of a name precedes the hash in a generated suffix.
 const MAX_SUFFIX_PREFIX_CHARS: usize = 50;
@@ -30,8 +31,8 @@ pub struct WorkspaceRef {
     pub is_deleted: bool,
 }
 
-/// The name under which the plan store holds a copy of the objects that the Workspace refers to. Plans are stored
-/// under their digests, which never have this form.
+/// The name under which the plan store holds a copy of the objects that the Workspace refers to. It cannot collide with
+/// a plan, because plans are stored under their digests.
 pub const RETAINED_INPUTS: &str = "inputs";
 
 /// The place in the operator's namespace to which a state is moved when its own namespace is deleted.
@@ -105,8 +106,8 @@ impl WorkspaceRef {
         )
     }
 
-    /// Like [`Self::slot`], with the encryption keys that are needed to read or write the state. The keys of a relocated
-    /// state are read from their moved copy.
+    /// Like [`Self::slot`], with the encryption keys that are needed to read or write the state. If the state was
+    /// relocated, its keys were copied with it, and are read from that copy.
     pub fn keyed_slot(&self, keyring: &Keyring) -> Result<Slot, Diags> {
         let slot = self.slot()?;
         let keyring = match self.relocation {

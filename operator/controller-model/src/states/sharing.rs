@@ -1,6 +1,7 @@
 //! The rules of `spec.outputs.shareWith`, and the part of a state that `terraform_remote_state` receives.
 //!
-//! The *producer* is the Workspace whose outputs are shared, and a *reader* is a Workspace that uses them.
+//! The *producer* is the Workspace whose outputs are shared, and a *reader* is a Workspace that uses them. An output is
+//! *withheld* if it contains a secret but is not marked as sensitive. The status omits the value of such an output.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -49,8 +50,9 @@ pub fn observed_state(producer: &WorkspaceKey, stored: &Recovered) -> ObservedIn
     }
 }
 
-/// The serials of the states that a Workspace's status is based on, by the `NAMESPACE/NAME` of their Workspaces.
-/// If one of those states now has a higher serial, the reader's status is outdated, even if it reports success.
+/// The serials of the producers' states that the reader's status is based on, each with the producer's
+/// `NAMESPACE/NAME`. If one of those states now has a higher serial, the reader's status is outdated, even if it
+/// reports success.
 pub fn observed_serials(reader: &Workspace) -> impl Iterator<Item = (&str, i64)> {
     let inputs = reader.status.iter().flat_map(|status| &status.inputs);
     let states = inputs
@@ -59,7 +61,7 @@ pub fn observed_serials(reader: &Workspace) -> impl Iterator<Item = (&str, i64)>
     states.filter_map(|input| Some((input.name.as_str(), input.hash.parse().ok()?)))
 }
 
-/// What the reader of a state needs from the status of its Workspace. It contains no values.
+/// The part of a producer's status that a reader needs. It contains no output values.
 #[derive(Default, Serialize, Deserialize)]
 pub struct ProducerStatus {
     /// The lineage and serial of the state in the status.
@@ -106,7 +108,7 @@ pub struct StateName {
 }
 
 impl StateName {
-    /// Returns `None` if no Secret can have this name.
+    /// The location of the state in the cluster, or `None` if no Secret can have this name.
     pub fn slot(&self) -> Option<Slot> {
         let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
         let is_namespace = (1..=MAX_NAMESPACE_BYTES).contains(&self.namespace.len())
@@ -124,7 +126,7 @@ impl StateName {
 pub struct StateOutputs {
     /// Each value as JSON with its type, and whether it is sensitive.
     outputs: BTreeMap<String, (ByteBuf, bool)>,
-    /// The secrets in the outputs that are not sensitive.
+    /// The secret strings that the withheld outputs contain.
     pub withheld: Vec<NamedSecret>,
 }
 

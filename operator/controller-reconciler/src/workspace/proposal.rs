@@ -1,4 +1,5 @@
-//! Builds the request that plans other files with a Workspace's settings and state. It writes nothing.
+//! Builds the request that plans proposed files, such as those of a pull request, with a Workspace's settings and
+//! state. It writes nothing.
 //!
 //! Such a plan is a *preview*. It takes no lock, stores no plan that can be applied, and changes no state,
 //! hold or Workspace status. Its digest is that of the Workspace's own plan for the same files.
@@ -168,12 +169,14 @@ impl<'a> Proposal<'a> {
             return false;
         };
 
-        // A trial reports another digest, and applies nothing.
+        // A *trial* is a `PlanOnly` Workspace that plans against the state in the module's own backend. Its status has
+        // a different digest, so the comparison would fail. It applies nothing, so its inputs count as current.
         let is_trial = self.status.backend.is_some();
         is_trial || current.status.digest == reported.digest
     }
 
-    /// Whether the last apply used a source other than Flux. An earlier release did not record it.
+    /// Whether the last apply used a source other than Flux. False if an earlier release, which did not record the kind
+    /// of source, made that apply.
     pub async fn was_applied_without_flux(&self) -> Result<bool, Problem> {
         let record = StateRecord::read(&self.state().await?.stored);
         Ok(record.baseline.is_new_to_flux(&self.workspace.spec.plan))
@@ -226,7 +229,8 @@ impl<'a> Proposal<'a> {
             destinations: Destinations::of(&own, &self.keys),
             current_values,
         };
-        // The actions count as invoked, because a plan that invokes them would show none of the changes.
+        // Treat the actions in `spec.plan.invoke` as already invoked. Otherwise the plan would only invoke them, and
+        // would show none of the proposed changes.
         params.plan.scope.invoked.clone_from(&spec.plan.invoke);
         params.plan.known_digests.extend(change.earlier_digest);
 
@@ -302,10 +306,10 @@ impl<'a> Proposal<'a> {
     }
 }
 
-/// The state and the provider settings as JSON, which a preview receives whatever its identity.
+/// The state and the provider settings as JSON. A preview receives both, whichever ServiceAccount it runs as.
 ///
-/// The preview's redactor gets only those of the Workspace's secrets that occur in this text. It must mask them, and
-/// must not learn any others.
+/// The preview must mask the Workspace's secrets that occur in this text, and must not learn any others. Its redactor
+/// therefore gets only the secrets that occur here.
 fn visible_text(state: &State, own: &RunInputs) -> String {
     let encoded = ashlar_state::write(state, ashlar_value::Dialect::default().version()).unwrap_or_default();
     let settings = serde_json::json!(own.settings);

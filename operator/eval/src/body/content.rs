@@ -89,7 +89,8 @@ pub(crate) fn interpret_static<'b>(body: &'b Body, schema: &schema::Block) -> &'
     classify_properties(body, schema, None)
 }
 
-/// `dynamic` is the kind of a property with that name, or `None` if the body cannot have one.
+/// Implements [`interpret`] and [`interpret_static`]. The parameter `dynamic` says how to classify a JSON property
+/// named "dynamic". It is `None` if the body cannot contain `dynamic` blocks.
 fn classify_properties<'b>(
     body: &'b Body,
     schema: &schema::Block,
@@ -173,7 +174,7 @@ fn match_items<'b>(
     }
 }
 
-/// Whether an override file was merged into the body. As in Terraform, its unsupported items are then ignored.
+/// Whether an override file was merged into the body. As in Terraform, unsupported items in such a body are ignored.
 fn is_overridden(body: &Body) -> bool {
     body.overridden.is_some()
 }

@@ -9,9 +9,9 @@ use std::{
 use ashlar_funcs::{Budget, EmptyContext, FileError, FileKind, FunctionContext};
 
 thread_local! {
-    /// `None` means unlimited.
+    /// The bytes that remain of the limit that `with_budget` set. `None` means unlimited.
     static REMAINING_BYTES: Cell<Option<usize>> = const { Cell::new(None) };
-    /// The budget that [`with_run_budget`] installed.
+    /// The budget that [`with_run_budget`] installed. If both limits are set, both apply.
     static BUDGET: RefCell<Option<Arc<Budget>>> = const { RefCell::new(None) };
 }
 

@@ -1,4 +1,6 @@
 //! The endpoints of GitLab.
+//!
+//! Each function takes an `Action`, which describes the operation for error messages. A `Request` is a merge request.
 
 mod wire;
 
@@ -65,6 +67,7 @@ pub(crate) async fn reopened_at(
     Ok(reopenings.map(|event| whole_seconds(event.created_at)).max())
 }
 
+/// Finds the commit and the pipeline in which a status must be posted to block the merge.
 pub(crate) async fn status_target(
     session: &Session,
     action: &Action,
@@ -189,6 +192,7 @@ fn status_body(target: &StatusTarget, status: &CommitStatus, state: &str) -> Val
     body
 }
 
+/// Posts a commit status, and returns its time by the host's clock.
 pub(crate) async fn set_status(
     session: &Session,
     action: &Action,
@@ -205,7 +209,8 @@ pub(crate) async fn set_status(
     let commit = target.commit.as_str();
     let path = format!("/statuses/{commit}");
     let mut reply = session.write(action, Method::POST, &path, &body).await?;
-    // A status belongs to a pipeline, which needs a ref. GitLab finds none for a fork's commit, but accepts any name.
+    // A status belongs to a pipeline, which needs a ref. GitLab finds no ref for a fork's commit, but accepts any name
+    // as one, so the second attempt passes the commit ID.
     if reply.is_error(404, "References for commit") {
         body["ref"] = commit.into();
         reply = session.write(action, Method::POST, &path, &body).await?;

@@ -24,11 +24,11 @@ pub(crate) fn uses_caller(tree: &Tree, schemas: &Schemas, action: &ConfigAction)
     })
 }
 
-/// Whether a resource's actions are part of the change of each object, as they are since Terraform 1.16.
+/// Whether a resource's actions run as part of each object's change, which is the behavior since Terraform 1.16.
 ///
-/// This is the case if the resource uses a feature of that release: `on_failure`, a destroy event or `caller`. The
-/// actions of any other resource still run before or after all of its changes, because the digests of existing plans
-/// depend on that order.
+/// This is the case if the resource uses a feature of that release: `on_failure`, a destroy event or `caller`. For any
+/// other resource, the actions run before or after all of the resource's changes, as in earlier releases. The digests
+/// of existing plans depend on that order.
 pub(crate) fn has_instance_actions(tree: &Tree, schemas: &Schemas, resource: &ConfigResource) -> bool {
     trigger_blocks(tree, resource).iter().any(|block| {
         block.on_failure().is_some()

@@ -10,7 +10,7 @@ use tokio::{
 /// The address at which a provider accepts connections.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ListenAddress {
-    /// A Unix socket. The relay makes it accessible to its own user and group.
+    /// A Unix socket. The relay of a provider sidecar makes its socket accessible to the relay's own user and group.
     Unix(PathBuf),
     /// An IP address and a port.
     Tcp(SocketAddr),

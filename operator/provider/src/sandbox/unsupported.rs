@@ -6,7 +6,8 @@ use super::{LaunchError, LaunchRequest, Sandbox, SandboxMode};
 
 const REASON: &str = "supported only on Linux";
 
-/// Signals cannot be confined, so no value of this type exists.
+/// On Linux, a value of this type proves that the kernel confines the signals which a thread sends. Other systems
+/// cannot do that, so no value exists here.
 pub(crate) enum SignalScope {}
 
 impl SignalScope {

@@ -37,6 +37,8 @@ pub(super) fn central_directory_start(reader: &mut (impl Read + Seek), limits: &
         return Err(file_count_error(limits));
     }
 
+    // The directory starts `size` bytes before its end. Its declared `offset` may be lower, because the offset does not
+    // count data that precedes the archive.
     let is_valid_start = |start: &u64| {
         directory.offset <= *start
             && end_offset - start <= MAX_DIRECTORY_BYTES
@@ -61,7 +63,7 @@ struct CentralDirectory {
     entries: u64,
     size: u64,
     offset: u64,
-    /// The offset of that record, at which the directory must end.
+    /// The offset of the end record, which is also where the directory must end.
     end: u64,
 }
 

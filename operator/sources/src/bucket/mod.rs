@@ -55,7 +55,7 @@ pub(crate) async fn fetch(context: &FetchContext, bucket: Bucket, archive: Optio
     }
 }
 
-/// Downloads the object with the bucket's key, and unpacks it.
+/// Downloads the one object that the source names, and unpacks it.
 async fn fetch_archive(
     context: &FetchContext,
     bucket: &Bucket,
@@ -77,7 +77,7 @@ async fn fetch_archive(
     .await
 }
 
-/// Downloads every object below the bucket's key.
+/// Downloads every object below the prefix that the source names.
 async fn fetch_prefix(context: &FetchContext, bucket: &Bucket, staging: Staging) -> Result<Content> {
     let limits = &context.http.limits;
     let prefix = match bucket.key().trim_end_matches('/') {
@@ -124,6 +124,7 @@ async fn fetch_prefix(context: &FetchContext, bucket: &Bucket, staging: Staging)
 }
 
 impl Bucket {
+    /// The path within the bucket that the source names: the key of an archive, or a prefix.
     fn key(&self) -> &str {
         match self {
             Self::S3(bucket) => &bucket.key,

@@ -51,7 +51,8 @@ impl<'t> Parser<'t> {
         }
     }
 
-    /// Decodes a piece. A sequence is an error, and its placeholder keeps the label distinct from valid ones.
+    /// Decodes a piece. A template sequence is reported as an error and becomes a placeholder such as `${ ... }`, so
+    /// that the resulting label differs from valid ones.
     fn constant_text(&mut self, piece: Token, open: Span) -> Cow<'t, str> {
         if piece.kind == Kind::QuotedText {
             return literal::text(self, piece);

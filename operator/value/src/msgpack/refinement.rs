@@ -1,4 +1,6 @@
 //! Decodes unknown values, and their refinements from the payload of extension 12.
+//!
+//! A *refinement* is a known fact about an unknown value, such as that it is not null, or the prefix of a string.
 
 use crate::{
     Bound, Refinement, Type, Value,
@@ -32,7 +34,8 @@ impl Decoder<'_> {
     }
 }
 
-/// Returns the refined value, and the number of unknown elements that were allocated for it.
+/// Returns the refined value, and the number of unknown elements that were allocated for it. Elements are allocated if
+/// the refinements fix the length of a collection: a list of length 3 becomes a known list of three unknown values.
 fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
     if payload.len() > MAX_PAYLOAD_BYTES {
         return Err("the refinements of an unknown value exceed the size limit".into());
@@ -44,7 +47,8 @@ fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
         return Ok((Value::dynamic(), 0));
     }
 
-    // `latest` has the last value of each key, and `combined` has the intersection of all values.
+    // A key can occur more than once. `latest` has the last value of each key, and `combined` has the intersection of
+    // all values.
     let mut latest = Refinement::default();
     let mut combined = Refinement::default();
     let mut is_null = false;

@@ -10,8 +10,8 @@ use super::{has_exact_type, logic::bool_result, refine::admits};
 
 /// `a == b`. All nulls are equal. Other values must have the same type, and are not converted.
 ///
-/// The result is unknown if it depends on an unknown part. It has all marks of both operands, or only their top-level
-/// marks if exactly one is null.
+/// The result is unknown if it depends on an unknown part. It has the marks of both operands, including nested marks.
+/// If exactly one operand is null, the result has only their top-level marks.
 pub fn equal(a: &Value, b: &Value) -> Value {
     bool_result(decide(a, b), result_marks(a, b))
 }
@@ -36,6 +36,7 @@ fn decide(a: &Value, b: &Value) -> Option<bool> {
     if a.depth() == 0 || b.depth() == 0 {
         compare_contents::<false>(a, b)
     } else if has_undecided_type(a) || has_undecided_type(b) {
+        // A type is not final yet, so the values are certainly unequal only if neither fits the type of the other.
         undecided_if(value_conforms(a, &b.ty()) || value_conforms(b, &a.ty()))
     } else {
         match compare_contents::<false>(a, b) {

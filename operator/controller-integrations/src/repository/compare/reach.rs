@@ -1,7 +1,8 @@
 //! Compares two trees for a Workspace whose configuration has errors or cannot be loaded. It uses blocking file I/O.
 //!
-//! Such a Workspace can use only its directory, and what relative paths lead to from there. The paths are found in the
-//! text, without parsing it, and one that cannot be resolved stands for the whole source.
+//! It is unknown which files such a Workspace uses. Its *reach* is every file that it could use: the files in its
+//! directory, and those that relative paths lead to from there. The paths are found in the text, without parsing it. If
+//! the start of a path cannot be determined, the reach is the whole source.
 
 use std::{collections::BTreeSet, fs, io, os::unix::fs::PermissionsExt, path::Path};
 
@@ -22,7 +23,8 @@ pub(super) struct Reach {
     settings: String,
     /// Whether `settings` lacks the value of a variable, which may be a path.
     has_unknown_values: bool,
-    /// Whether `spec.variableFiles` selects among the variable files, so that the others belong to other Workspaces.
+    /// Whether `spec.variableFiles` is set. A variable file that it does not list is then assumed to belong to another
+    /// Workspace.
     lists_variable_files: bool,
     /// The directories of submodules that were not downloaded, and so cannot be compared.
     missing: Vec<String>,
@@ -100,7 +102,8 @@ impl Reach {
             .any(|missing| is_within(path, missing) || is_within(missing, path))
     }
 
-    /// What the file at `path` can lead to.
+    /// The paths that the file at `path` may refer to. If the value of a variable is unknown, a file that mentions both
+    /// `file` and `var.` may read any path.
     fn paths_named_in(&self, path: &str, text: &str) -> Vec<String> {
         let may_read_unknown_path = self.has_unknown_values && text.contains("file") && text.contains("var.");
         if may_read_unknown_path {
@@ -111,8 +114,8 @@ impl Reach {
         referenced(text, &[directory, &self.root])
     }
 
-    /// Whether `path` is a variable file that the Workspace does not use: its settings do not name the file, and
-    /// Terraform would not load it automatically, as it does `terraform.tfvars` and `*.auto.tfvars`.
+    /// Whether `path` is a variable file that the Workspace does not use, because its settings do not name the file.
+    /// `terraform.tfvars` and `*.auto.tfvars` are never such files, because they are loaded automatically.
     fn is_other_variable_file(&self, path: &str) -> bool {
         let name = path.rsplit('/').next().unwrap_or(path);
         let stem = name.trim_end_matches(".json").strip_suffix(".tfvars");
@@ -180,7 +183,7 @@ fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
             continue;
         }
 
-        // A path that continues an interpolation or a format verb can start anywhere.
+        // A path that follows an interpolation or a format verb, as in `"${var.dir}/../x"`, can start anywhere.
         let has_known_start = ["path.module}", "path.root}", "path.cwd}"]
             .iter()
             .any(|start| before.ends_with(start));

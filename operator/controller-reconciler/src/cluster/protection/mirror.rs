@@ -36,7 +36,7 @@ impl<T> Default for Mirror<T> {
 }
 
 impl<T: PartialEq> Mirror<T> {
-    /// An object without a summary is treated as absent.
+    /// Applies a watch event. An object for which `summarize` returns `None` is treated as absent.
     pub(super) fn apply<K: Resource>(&mut self, event: Event<K>, summarize: fn(K) -> Option<T>) -> Changed {
         let key_of = |object: &K| (object.namespace().unwrap_or_default(), object.name_any());
         let (key, summary) = match event {
@@ -60,7 +60,7 @@ impl<T: PartialEq> Mirror<T> {
             None => self.items.remove(&key),
         };
 
-        // The end of a list reports all its objects.
+        // During a list, single changes are not reported, because `InitDone` will report `Everything`.
         if self.is_listed {
             Changed::Object(key)
         } else {

@@ -1,4 +1,7 @@
-//! Keeps the view up to date. The reconciler's own watches deliver only names and versions, which would cost a request per change.
+//! Runs the watches that update the `View`, from which the protective annotations of namespaces are derived.
+//!
+//! The reconciler's own watches cannot be reused. They deliver only names and versions, so each change would cost a
+//! request.
 
 use std::{fmt::Debug, future::ready, sync::Arc, time::Duration};
 
@@ -27,8 +30,10 @@ use crate::cluster::{
     watches::trigger::{Scope, scoped_api},
 };
 
-/// Changes are collected for this long before a namespace is updated. The delay also gives another replica, which has
-/// just removed the annotations for a Workspace, the time to remove that Workspace's finalizer.
+/// Changes are collected for this long before a namespace is updated.
+///
+/// The delay also helps with several replicas. A replica first removes the annotations for a deleted Workspace, and
+/// then removes its finalizer. Another replica that updated the namespace in between would restore the annotations.
 pub(super) const DELAY: Duration = Duration::from_millis(300);
 /// Limits the memory that a list of whole Workspaces takes.
 const PAGE_SIZE: u32 = 100;
@@ -102,6 +107,7 @@ pub(super) fn start(view: &Arc<Mutex<View>>, client: &Client, settings: &Protect
     watches.tasks
 }
 
+/// Summarizes a Workspace. Returns `None` if it is being deleted and no longer has Ashlar's finalizer.
 pub(super) fn member(workspace: Lenient<Workspace>) -> Option<Member> {
     if workspace.is_finalized() {
         return None;
@@ -115,7 +121,8 @@ pub(super) fn member(workspace: Lenient<Workspace>) -> Option<Member> {
     })
 }
 
-/// Returns `None` if the record of the state has nothing that affects a destroy.
+/// Summarizes a state Secret from the record in its metadata. Returns `None` if nothing in the record affects a
+/// destroy.
 pub(super) fn state_facts(secret: Lenient<Identity<Secret>>) -> Option<StateFacts> {
     let record = StateEntry::from_metadata(&secret.metadata)?.record;
     let baseline = StateRecord::parse(record.as_deref()).baseline;
@@ -123,7 +130,8 @@ pub(super) fn state_facts(secret: Lenient<Identity<Secret>>) -> Option<StateFact
     let facts = StateFacts {
         protected: baseline.protected,
         former_owners: baseline.former_owners,
-        // The settings are hashes, so a destroy event looks the same as `destroy = false`.
+        // The record has only a hash for each `destroy = false` and for each destroy event that triggers an action. The
+        // two kinds cannot be distinguished, so any hash may stand for an action.
         may_invoke: !baseline.destroy_settings.is_empty(),
     };
     (facts != StateFacts::default()).then_some(facts)

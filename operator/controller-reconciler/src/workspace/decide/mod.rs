@@ -3,9 +3,13 @@
 //! `step` finds the next step as if nothing were in the way, and `source` decides whether a fetch comes
 //! first. The first obstacle that stops the step then replaces it.
 //!
-//! The other functions ask the same question about a changed observation. For example, the confirmation of an
-//! apply decides again under the state lock. `model` checks the gate against every interleaving of edits,
-//! runs and crashes.
+//! The other functions call `decide` with a modified observation. For example, the confirmation of an apply decides
+//! again under the state lock. The test module `model` checks the gate against every interleaving of edits, runs and
+//! crashes.
+//!
+//! A *check of the source* asks whether its branch or tag has a newer revision. A *recheck* is a second such check
+//! before an apply that has waited, because the commit may have been reverted meanwhile. The *replica* is the copy of
+//! the state in object storage.
 
 #[cfg(test)]
 mod model;
@@ -60,7 +64,8 @@ pub(super) fn decide(observed: &Observation) -> Decision {
     }
 }
 
-/// The next step of the task, or what to do instead while that step is stopped.
+/// The next step of the Workspace's task. If the task is ordinary planning and applying (`is_converging`), a fetch can
+/// come first, and a plan that only corrects drift can leave the Workspace idle.
 fn next_step(observed: &Observation, obstacles: &[Obstacle]) -> Decision {
     let next = step::next(observed);
     if !observed.is_converging() || next == Decision::AddFinalizer {
@@ -75,7 +80,8 @@ fn next_step(observed: &Observation, obstacles: &[Obstacle]) -> Decision {
         return Decision::Fetch(kind);
     }
 
-    // A plan that only corrects drift does not ask for approval, so the Workspace stays ready.
+    // `Withheld` means that the plan only reverts drift which is not to be reverted automatically. Such a plan does not
+    // ask for approval, so the Workspace stays ready.
     let is_at_gate = obstacle.is_some_and(|obstacle| obstacle.stops == Stops::Gate);
     if observed.correction == Correction::Withheld && is_at_gate {
         return Decision::Idle(Idle::Drifted);
@@ -126,7 +132,7 @@ pub(super) fn with_checked_source(observed: &Observation) -> Observation {
     observed
 }
 
-/// The observation without the second check of the source that follows a wait.
+/// The observation as it would be if no recheck of the source were needed.
 fn without_recheck(observed: &Observation) -> Observation {
     let mut observed = observed.clone();
     if let Some(source) = &mut observed.source {
@@ -137,15 +143,15 @@ fn without_recheck(observed: &Observation) -> Observation {
 
 /// The state of the source's [`Recheck`] after `decision`, or `None` if it stays the same.
 ///
-/// Any wait counts, even before a plan exists: a dependency can delay the plan of a revision that is reverted
-/// meanwhile.
+/// Any wait makes the recheck due, even before a plan exists. For example, a revision can be reverted while its plan
+/// still waits for a dependency.
 pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Option<Recheck> {
     if observed.is_up_to_date() {
         return Some(Recheck::NotNeeded);
     }
 
-    // A failed check can itself stop the plan at the gate. Making it due again would repeat the fetch without
-    // its backoff.
+    // A failed recheck can itself stop the plan at the gate. If that wait made the recheck due again, the fetch would
+    // be repeated without its backoff.
     let has_failed = observed
         .source
         .as_ref()
@@ -176,6 +182,7 @@ pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bo
         return false;
     }
 
+    // `decide_under_lock` ignores the due drift check, so it shows whether an apply would start otherwise.
     let without_check = decide_under_lock(&without_recheck(observed));
     !matches!(without_check, Decision::Apply { .. })
 }
@@ -186,8 +193,8 @@ pub(super) fn preempts_drift_check(observed: &Observation) -> bool {
     !is_low_priority(observed, &decide_unlocked(observed.clone()))
 }
 
-/// The background run to start after `decision` is reported: one that stores the holds, or checks the replica. It
-/// starts only if the Workspace is idle or waiting, because an apply does both itself.
+/// The background run to start after `decision` is reported. Such a run either stores the holds with the state, or
+/// checks the replica. It starts only if the Workspace is idle or waiting, because an apply does both itself.
 pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<Decision> {
     let is_resting = match decision {
         Decision::Idle(Idle::Gone | Idle::Draining) => false,
@@ -209,10 +216,10 @@ pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<
     }
 }
 
-/// Whether an active replica check delays another run. `observed` is the Workspace without that check.
+/// Whether an active replica check must give way to another run. `observed` is the Workspace without that check.
 ///
-/// A due poll or drift check preempts it only while the replica is unreachable. If they always did, a short interval
-/// could prevent every write of the replica.
+/// A due source poll or drift check preempts the replica check only while the replica is unreachable. If they always
+/// preempted it, a short interval could prevent every write of the replica.
 pub(super) fn preempts_replica_check(observed: &Observation) -> bool {
     let next = if observed.replica.is_unreachable {
         decide_unlocked(observed.clone())

@@ -27,8 +27,8 @@ pub(super) fn after(
     decision: &Decision,
 ) -> Option<ApprovalStatus> {
     let standing = status.plan.as_ref().map(|plan| plan.standing);
-    // A dependency or a lock stops both applies and plans. It delays this plan's apply only if the plan is still valid.
-    // Otherwise it delays the plan that will replace this one.
+    // `Change` (such as a dependency) and `Locking` stop both applies and plans. If the latest plan is still valid and
+    // can be applied, such an obstacle delays its apply. Otherwise the obstacle delays the next plan.
     let is_at_gate = |stops| match stops {
         Stops::Change | Stops::Locking { .. } => {
             observed.current_plan().is_some() && !observed.is_read_only()
@@ -37,10 +37,12 @@ pub(super) fn after(
     };
 
     match (decision, decision.subject()) {
-        // The destroy is not at the gate until no successor can take over the state.
+        // After a GitOps tool has deleted the Workspace, the destroy waits in case another Workspace takes over the
+        // state. The destroy plan is not at the gate during that wait.
         _ if decision.waits_for(Reason::Progressing) => None,
         (Decision::Wait(obstacle), _) if is_at_gate(obstacle.stops) => {
-            // An approval of another digest is reported only while the plan waits for an approval.
+            // `refused` is a digest in `spec.approval.approvedPlan` that names another plan. It is reported only while
+            // this plan waits for an approval.
             let refused = if obstacle.awaits_approval() {
                 assessment.approvals.refused.clone()
             } else {
@@ -56,6 +58,8 @@ pub(super) fn after(
         _ if decision.waits_for(Reason::UncertainChanges) && standing != Some(Standing::Applied) => {
             Some(ApprovalState::NotRequired.into())
         }
+        // A cancellation, or a plan run with one of these causes, does not mark the pending plan as superseded. Any
+        // other plan run does.
         (Decision::Cancel(_), _)
         | (_, Some(RunKind::Plan(_, Cause::Interval | Cause::Deferred | Cause::PolicyChanged))) => None,
         (_, Some(RunKind::Plan(..))) if standing == Some(Standing::Pending) => {
@@ -97,6 +101,7 @@ pub(super) fn of_apply(approval: &RunApproval) -> ApprovalStatus {
     }
 }
 
+/// The state of a plan that has passed the gate. `is_reviewed` is true if a user approved this particular plan.
 fn passed(is_reviewed: bool) -> ApprovalState {
     if is_reviewed {
         ApprovalState::Approved

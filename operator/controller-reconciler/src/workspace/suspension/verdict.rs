@@ -1,7 +1,10 @@
 //! Determines whether a user or a sync has changed a suspension. Pure.
 //!
-//! A *sync* is a write by a GitOps tool, which `managedFields` identifies. Its *traces* are the time of that write and, after a
-//! client-side apply, the hash of the manifest. A suspension is stored in three places:
+//! A *sync* is a write by a GitOps tool, which `managedFields` identifies. The *traces* of a sync are the time of that
+//! write and, after a client-side apply, the hash of the manifest. A *replacement* overwrites the whole object, as
+//! `kubectl replace` does. A *tracker* is a label or annotation that names the tool which manages the Workspace.
+//!
+//! A suspension is stored in three places:
 //!
 //! | Part | Writer | Content |
 //! |---|---|---|
@@ -32,7 +35,7 @@ const SUSPEND_FIELD: &str = "/f:spec/f:suspend";
 const SYNCED_FIELD: &str = "synced-field";
 /// In the marker: only syncs own `spec.suspend`, and their next server-side apply will have a later time.
 const APPLIED_FIELD: &str = "applied-field";
-/// Leaves room for the command in a message.
+/// The size limit of a record. It leaves room for the resume command in a message that quotes the record.
 const MAX_RECORD_BYTES: usize = 400;
 
 /// The state of a Workspace's recorded suspension.
@@ -52,9 +55,10 @@ pub(crate) struct Suspension {
     pub(crate) record: String,
     /// Whether `spec.suspend` is explicitly false.
     pub(crate) is_overridden: bool,
-    /// Whether only the state has the record so far.
+    /// Whether the record comes from the state, where a deleted Workspace left it, and is not on this Workspace yet.
     pub(crate) is_inherited: bool,
-    /// Whether a sync can rename or recreate the Workspace, so that its deletion must store the record with the state.
+    /// Whether a GitOps tool manages the Workspace. A sync can then rename or recreate it, so the operator stores the
+    /// record with the state when the Workspace is deleted.
     pub(crate) is_tracked: bool,
 }
 
@@ -82,7 +86,8 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Suspensi
     let metadata = &workspace.metadata;
     let annotation = |key: &str| workspace.annotations().get(key).map(String::as_str);
     let copy = workspace.recorded_suspension();
-    // Ignore a record that only a sync has written. One that was exported to Git would otherwise return after every resume.
+    // Ignore a record that only a sync has written, unless the status has a copy. Otherwise a record that a user has
+    // exported to Git would suspend the Workspace again after every resume.
     let record = annotation(SUSPENSION).filter(|_| copy.is_some() || !is_synced(metadata, SUSPENSION));
     let marker = annotation(&marker_key(metadata));
 
@@ -131,7 +136,7 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Suspensi
 
 /// The name of the marker's annotation.
 ///
-/// A user can export a Workspace to Git together with its marker. Self-heal then reverts every change to that
+/// A user can export a Workspace to Git together with its marker. Argo CD's self-heal then reverts every change to that
 /// annotation, so the operator uses another name, with the suffix `-2`.
 pub(super) fn marker_key(metadata: &ObjectMeta) -> String {
     let keys = metadata.annotations.iter().flat_map(|all| all.keys());
@@ -148,8 +153,11 @@ pub(super) fn marker_key(metadata: &ObjectMeta) -> String {
 
 /// The value that the marker must have: the traces, and a word for the way in which a sync could remove `spec.suspend`.
 ///
-/// A replacement removes the marker, and a client-side apply changes the hash of the manifest. Any other sync removes only a
-/// field that syncs own alone. A server-side apply then changes its time, but Helm's client-side upgrade leaves no trace.
+/// A replacement and a client-side apply need no word: the first removes the marker, and the second changes the hash of
+/// the manifest. The other kinds of sync can remove the field only if syncs are its only owners:
+///
+/// - A server-side apply updates its time in `managedFields`, which is a new trace. The word is `APPLIED_FIELD`.
+/// - Helm's client-side upgrade leaves no trace. The word is `SYNCED_FIELD`.
 pub(super) fn marker(metadata: &ObjectMeta) -> String {
     let is_apply = |entry: &ManagedFieldsEntry| entry.operation.as_deref() == Some("Apply");
     let is_client_side_helm =
@@ -167,7 +175,7 @@ pub(super) fn marker(metadata: &ObjectMeta) -> String {
     words.join(" ")
 }
 
-/// The value to write first, until a second has passed.
+/// The value of the marker that the operator writes first. The final value replaces it after a second.
 ///
 /// The times in `managedFields` have whole seconds, so a server-side apply within the second of the previous one leaves
 /// no new trace. The provisional marker therefore says that a sync can remove the field without a trace.
@@ -213,7 +221,8 @@ fn has_certain_tracker(metadata: &ObjectMeta) -> bool {
 
 /// Whether a tool still tracks the Workspace after a replacement. A user's replacement removes the tracker.
 ///
-/// Argo CD can track by a label with any key. Its field manager continues to own such a label if the label is unchanged.
+/// Argo CD can track by a label with any key, which `trackers` may not recognize. Argo CD's field manager continues to
+/// own an unchanged label, so its ownership of any label counts too.
 fn is_still_tracked(metadata: &ObjectMeta) -> bool {
     has_certain_tracker(metadata)
         || argo_syncs(metadata)

@@ -56,7 +56,7 @@ const BUSY_MEMORY_PERCENT_FOR_CHECKS: u64 = 70;
 /// The same limit for a namespace that has no run while another has several. It is higher, so that one namespace cannot
 /// hold all the memory that the others may use.
 const BUSY_MEMORY_PERCENT_BELOW_SHARE: u64 = 90;
-/// Limits the wait for memory, which a long apply can hold throughout.
+/// After this time, a run starts even if memory is still short, because a long apply may not free any.
 const MAX_MEMORY_WAIT: Duration = Duration::from_secs(60);
 const MEMORY_POLL: Duration = Duration::from_millis(200);
 
@@ -93,7 +93,8 @@ impl RunSession {
         &self.env.shared.cached_client
     }
 
-    /// The ServiceAccount that digests and reviews name. A preview can run as another.
+    /// The Workspace's own ServiceAccount, which a plan's digest covers and its review shows. A preview can run as
+    /// another account, but still reports this one.
     pub(in crate::run) fn workspace_account(&self) -> Option<&String> {
         match &self.preview {
             Some(preview) => preview.workspace_account.as_ref(),
@@ -101,18 +102,20 @@ impl RunSession {
         }
     }
 
-    /// The hash of the provider inputs that an approval of `plan` binds.
+    /// The part of the digest of `plan` that covers the provider settings, the ServiceAccount and the ephemeral
+    /// variables. An approval is valid only for these inputs.
     pub(in crate::run) fn binding(&self, inputs: &RunInputs, plan: &Plan) -> String {
         let account = self.workspace_account();
         let bindings = &self.settings.bindings;
         binding::for_digest(inputs, account, bindings, &plan.given_again, &self.env.keys)
     }
 
-    /// Waits for a concurrency slot, and for memory while other runs can free some.
+    /// Waits for a concurrency slot. If memory is short and other runs are active, also waits for memory.
     pub(in crate::run) async fn admit(&self) -> Result<Admission, RunError> {
         self.admit_as(Priority::Normal, Timestamp::MAX).await
     }
 
+    /// Like `admit`, with a priority. `due` orders the queue: an earlier time comes first.
     pub(in crate::run) async fn admit_as(
         &self,
         priority: Priority,
@@ -130,7 +133,8 @@ impl RunSession {
             .ok_or_else(cancelled_in_queue)
     }
 
-    /// While memory is short, ends idle providers, or else previews, and waits for other runs to finish.
+    /// Waits while memory is short and other runs are active. Meanwhile it stops idle providers. If there are none, it
+    /// stops previews, unless this run is itself a preview or a drift check.
     async fn wait_for_memory(&self, priority: Priority) {
         let shared = &self.env.shared;
         let threshold = || match priority {
@@ -152,6 +156,7 @@ impl RunSession {
         }
     }
 
+    /// The name under which the pool holds this Workspace's own provider processes.
     fn tenant(&self) -> String {
         pool_tenant(&self.workspace.namespace, &self.workspace.uid)
     }
@@ -164,6 +169,7 @@ impl RunSession {
         outcome: &Result<Outcome, RunError>,
     ) {
         let shared = &self.env.shared;
+        // Whether the next drift check will try the processes that Workspaces share, instead of this Workspace's own.
         let shares_next = shared.sharing.as_ref().is_some_and(|sharing| {
             !sharing
                 .eligibility
@@ -184,7 +190,8 @@ impl RunSession {
         }
     }
 
-    /// The client for objects that the Workspace's author selects, as opposed to its own state and plans.
+    /// The client for objects that the Workspace's author selects. It acts as the Workspace's ServiceAccount, if there
+    /// is one. The Workspace's state and plans are accessed with `client` instead.
     pub(in crate::run) fn tenant_client(&self) -> Client {
         let client = self.client();
         match (&self.env.shared.account_client, &self.settings.service_account) {
@@ -207,15 +214,17 @@ impl RunSession {
         written.map_err(|error| RunError::failed(on_error, error.to_string()))
     }
 
-    /// The name of a deleted Workspace that the state still records as its owner, because it was removed without
-    /// releasing the state.
+    /// The name of the Workspace that the state records as its owner, if that is not this Workspace. Such an owner was
+    /// deleted without releasing the state.
     pub(in crate::run) fn former_owner<'a>(&self, stored: &'a ashlar_store::Recovered) -> Option<&'a str> {
         let owner = stored.owner.as_ref()?;
         (owner.name != self.workspace.name).then_some(&owner.name)
     }
 
-    /// The store for new plans, which is in the namespace of the state. The Workspace does not own the plans if they are
-    /// in another namespace, or if they must outlast a foreground deletion because the destroy needs them.
+    /// The store for new plans, which is in the namespace of the state.
+    ///
+    /// The plans get no owner reference in two cases. A relocated state is in another namespace than the Workspace. And
+    /// a destroy on deletion needs its plans, which a foreground deletion would remove if the Workspace owned them.
     pub(in crate::run) fn plans(&self, client: &Client) -> PlanStore {
         match &self.workspace.relocation {
             Some(relocation) => self.plans_in(client, &relocation.namespace).without_owner(),
@@ -234,9 +243,10 @@ impl RunSession {
     /// The name of the working directory. It is normally `NAMESPACE/NAME`, so that `path.cwd` and `abspath` have the
     /// same values in every run of the Workspace. There are two exceptions:
     ///
-    /// - The releases that stored plans in format 1 named the directory after a hash of the bundle. If the state contains
-    ///   that path, the name is used until the bundle changes. An upgrade that selects other files changes the bundle
-    ///   without any edit, so the deletions that result from the new path need approval.
+    /// - The releases that stored plans in format 1 named the directory after a hash of the *bundle*, the selected
+    ///   files of the source. If the state contains that path, the name is used until the bundle changes. An upgrade of
+    ///   Ashlar can select other files, and so change the path without any edit by a user. The deletions that result
+    ///   from the new path therefore need approval.
     /// - A preview has a directory of its own, unless the path could appear in its plan.
     pub(in crate::run) fn workdir_name(&self, bundle: &Bundle, state: &State) -> PathBuf {
         let workspace = &self.workspace;
@@ -274,7 +284,8 @@ impl RunSession {
         let uid = &self.workspace.uid;
         let stop = &self.handle.stop;
 
-        // Claim the directory at its first use. A preview gives up if it is in use, and any other run stops the preview.
+        // Claim the directory at its first use. A preview gives up if another run has claimed the directory. Any other
+        // kind of run stops the preview that has claimed it.
         let mut claims = self.claims.lock();
         if let Entry::Vacant(entry) = claims.entry(name.to_owned()) {
             entry.insert(match self.preview {
@@ -322,7 +333,8 @@ impl RunSession {
         settings
     }
 
-    /// Runner settings with the provider processes of a group, which cannot write to the run's directory.
+    /// Runner settings with the provider processes of a *group*: the Workspaces whose drift checks share processes,
+    /// because they have the same identity. Those processes cannot write to the run's directory.
     pub(in crate::run) fn shared_settings(
         &self,
         inputs: &RunInputs,

@@ -1,8 +1,8 @@
-//! The state of an evaluation's calls of filesystem functions. `files` makes and reports those calls.
+//! Tracks the calls of filesystem functions during an evaluation. The module `files` makes and reports those calls.
 //!
 //! The run records these calls during planning, so that the apply can detect a file that has changed since. A report
-//! names the call in the configuration. If `templatefile` renders a template that calls `file`, that is the *outermost*
-//! call, `templatefile`.
+//! names the *outermost* call, which is the one written in the configuration. For example, if `templatefile` renders a
+//! template that calls `file`, the report names `templatefile`.
 
 use std::cell::Cell;
 
@@ -12,13 +12,13 @@ use ashlar_funcs::{Builtin, Purity};
 use super::effects::Effects;
 use crate::scope::cache::files::FileCache;
 
-/// The state of the filesystem calls in an evaluation. The templates that it renders share it.
+/// The state of the filesystem calls in an evaluation. It is shared with the templates that the evaluation renders.
 #[derive(Default)]
 pub(crate) struct FileCalls {
     /// The number of calls whose result differed from that of an earlier call in the run or its plan.
     pub(crate) changed: Cell<usize>,
-    /// Whether the current reads are *early*, that is, for an expression that an unknown value makes the evaluation
-    /// skip. See [`ashlar_funcs::FileCall::is_early`].
+    /// Whether the current reads are *early*: their expression is skipped because of an unknown value, but its files
+    /// are read now so that the apply can detect a change. See [`ashlar_funcs::FileCall::is_early`].
     pub(super) is_early: Cell<bool>,
     /// The outermost call in progress that can read files. See [`ashlar_funcs::FileCall::span`].
     pub(super) span: Cell<Option<Span>>,

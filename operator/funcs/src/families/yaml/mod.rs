@@ -52,7 +52,8 @@ const YAML_DECODE: Builtin = Builtin {
 
 fn decode(args: &Args<'_>, dialect: Dialect) -> Result<Value, FuncError> {
     let text = args.text(0)?;
-    // Every value except the last ends at one of these characters. Aliases share their anchor's memory.
+    // Reserve memory for an upper bound on the number of values: every value except the last ends at one of these
+    // characters. An alias needs no more than that, because it shares the memory of its anchor.
     let max_values = text.bytes().filter(|byte| b"\n,:[{?-".contains(byte)).count() + 1;
     args.reserve(
         text.len()

@@ -27,6 +27,7 @@ pub async fn refresh(
     object: &DecodedObject,
     body: Option<&Body>,
 ) -> Result<(DecodedObject, Diags), Diags> {
+    // A provider whose configuration is deferred might query the wrong endpoint, and report the object as deleted.
     if engine.deferrals.lock().is_unreadable(address) {
         return Ok((object.clone(), Diags::new()));
     }

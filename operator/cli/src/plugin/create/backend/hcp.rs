@@ -1,4 +1,4 @@
-//! What a module with a `cloud` block or the `remote` backend needs.
+//! Notes on what a user must still supply for a module with a `cloud` block or the `remote` backend.
 
 use ashlar_port::{HCP_HOSTNAME, token_host, token_variable};
 
@@ -31,7 +31,8 @@ fn host<'a>(module: &RootModule, values: &'a Assignments, supplied: &Supplied<'a
 pub(super) fn missing(module: &RootModule, values: &Assignments, supplied: &Supplied) -> Vec<Note> {
     let host = host(module, values, supplied);
 
-    // The note includes the host in a variable's name. An invalid host is left out, because it can be a URL with a credential.
+    // The note names the token's environment variable, whose name contains the host. An invalid host is replaced with
+    // `HOST`, because it can be a URL with a credential.
     let is_host = host
         .chars()
         .all(|character| character.is_alphanumeric() || ".-:".contains(character));

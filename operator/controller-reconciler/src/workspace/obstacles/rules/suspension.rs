@@ -1,5 +1,6 @@
-//! A suspended Workspace starts no plan or apply. Operations still run, because suspending is how a user edits the
-//! state and the configuration without a plan in between.
+//! A suspended Workspace starts no plan or apply. Operations still run, because a user suspends a Workspace in order to
+//! edit its state and its configuration without a plan in between. A deletion that destroys nothing (`Task::Release`)
+//! also continues.
 
 use ashlar_api::{Reason, Remover};
 
@@ -13,9 +14,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         return Vec::new();
     }
 
-    // `Stops::Work` still lets the finalizer be added, and `Stops::Everything` does not. A suspended Workspace needs
-    // the finalizer if it owns a state with content, which it can receive from a deleted Workspace even while
-    // suspended.
+    // A Workspace needs the finalizer if it owns a state with content. Even a suspended Workspace can receive such a
+    // state from a deleted one. `Stops::Work` still lets the finalizer be added, and `Stops::Everything` does not.
     let needs_finalizer = !observed.state.foreign && observed.state.entry_count > 0;
     let stops = if needs_finalizer {
         Stops::Work

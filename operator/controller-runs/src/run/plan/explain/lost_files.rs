@@ -1,8 +1,8 @@
 //! Finds the deletions that may result from a file that the operator lost or could not keep. Pure.
 //!
-//! The operator keeps the files that an apply writes, and restores them for later runs. If one is missing, a
-//! plan may replace the resources that depend on it. A killed apply or an unreadable file leaves no record,
-//! so the plan itself is the first evidence: it creates a file again.
+//! The operator keeps the files that an apply writes, and restores them for later runs. If a file is missing, a plan
+//! may replace the resources that depend on it. The operator has no record of the file if the apply was killed or the
+//! file was unreadable. The first evidence is then the plan itself, which creates the file again.
 //!
 //! For example, an instance's `user_data` refers to a `local_file` whose file was lost. The provider reports the
 //! `local_file` as missing, so the plan creates it again and may replace the instance. `explain` calls [`deletions`] to
@@ -58,25 +58,27 @@ pub(super) fn deletions(
 
     // The data sources that may read such a file, and whose results have changed.
     let mut readers: BTreeSet<_> = users.iter().map(|address| address.resource.config()).collect();
-    let waiting = plan
+    let deferred_reads = plan
         .changes
         .iter()
         .filter(|change| change.action == Action::Read && uses(change, &missing));
-    readers.extend(waiting.map(|change| change.address.resource.config()));
+    readers.extend(deferred_reads.map(|change| change.address.resource.config()));
     let changed_readers = |plan: &Plan| {
         let mut changed = changed_data_sources(plan);
         changed.retain(|resource| has_file_provider(resource) || readers.contains(resource));
         changed
     };
-    // Those data sources matter only if some files were not kept. With `Lost`, every deletion is suspect anyway.
+    // Those data sources matter only with `Partial`. With `Complete` no file is missing, and with `Lost` every deletion
+    // is suspect anyway.
     let reread = match files.completeness {
         Completeness::Partial => changed_readers(plan),
         Completeness::Complete | Completeness::Lost => BTreeSet::new(),
     };
 
-    // A deletion that `with_files` also has is `intended`. But that plan's directory lacks the files too, so it proves
-    // nothing if the configuration can notice their absence. If a function can, no deletion counts as intended. If a
-    // data source has, it is in `noticed`, and the deletions that depend on it remain suspect.
+    // A deletion that `with_files` also has is `intended`. But `with_files` only assumes that the resources of the
+    // missing files exist: its directory lacks the files too. The configuration can notice that in two ways:
+    // - Through a function such as `fileexists`. No deletion then counts as intended.
+    // - Through a data source. That data source is in `noticed`, and the deletions that depend on it remain suspect.
     let mut noticed = BTreeSet::new();
     let mut intended = BTreeSet::new();
     if let Some(with_files) = with_files
@@ -148,7 +150,8 @@ fn uses(change: &Change, resources: &BTreeSet<ConfigResource>) -> bool {
         .any(|resource| resources.contains(resource))
 }
 
-/// Whether an expression can have another value, as opposed to an error, because a file is missing.
+/// Whether a missing file can silently change the value of an expression. That takes `fileexists` or `fileset`, or a
+/// file function together with `try` or `can`. Otherwise a missing file causes an error.
 ///
 /// A template can have any name, so this searches all files but documentation.
 fn may_notice_absence(bundle: &Bundle) -> bool {
@@ -181,7 +184,8 @@ fn consequences(plan: &Plan) -> impl Iterator<Item = &Change> {
     plan.changes.iter().filter(|change| is_consequence(change))
 }
 
-/// Whether the change destroys an object because of a value, as opposed to a request or a removed block.
+/// Whether the change destroys an object as a consequence of a changed value. A deletion is no such consequence if a
+/// user has requested it or has removed the block.
 fn is_consequence(change: &Change) -> bool {
     let is_requested = matches!(
         change.reason,
