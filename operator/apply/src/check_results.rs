@@ -31,6 +31,7 @@ pub fn check_results(checks: &BTreeMap<String, Check>) -> Option<Json> {
             .reduce(CheckStatus::worse);
         let list: Vec<Json> = objects
             .iter()
+            // A vacant entry stands for a declaration without checked instances, such as a resource with `count = 0`.
             .filter(|(_, check)| !check.vacant)
             .map(|(address, check)| object_result(address, check))
             .collect();

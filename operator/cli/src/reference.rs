@@ -21,7 +21,7 @@ const PLUGIN_INTRODUCTION: &str = "\
 This page lists every command and option of `kubectl ashlar`. See [Installation](../installation.md#kubectl-plugin) to set it up.
 Unless a command describes it, `<NAME>` is the name of the Workspace.
 ";
-/// The introduction replaces this row.
+/// This row is omitted from the tables, because `PLUGIN_INTRODUCTION` explains `<NAME>` once for all commands.
 const WORKSPACE_ROW: &str = "| `<NAME>` | Name of the Workspace. |\n";
 const TABLE_HEADER: &str = "\n| Argument | Description |\n|---|---|\n";
 /// An option that is identical in this many commands is described once, under "Shared options".

@@ -1,6 +1,7 @@
-//! The files and variables of a check at one moment. Pure.
+//! The files and environment variables of a check, as read from ConfigMaps and Secrets at one moment. Pure.
 //!
-//! One snapshot is both hashed into the check's identity and given to its Job, so a result covers exactly what the tool read.
+//! The check's Job receives this snapshot, and the hash that identifies the check covers the same snapshot. A result
+//! therefore applies to exactly the data that the check's container has read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,8 +19,9 @@ pub(crate) struct Snapshot {
     pub(crate) secrets: BTreeSet<Vec<u8>>,
 }
 
+/// One file or variable.
 pub(crate) struct Entry<'a> {
-    /// The key in the attempt's Secret.
+    /// The key under which the Secret of the check's Job stores the value, such as `file-0` or `env-0`.
     pub(crate) key: String,
     pub(crate) name: &'a str,
     pub(crate) value: &'a [u8],

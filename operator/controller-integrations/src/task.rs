@@ -1,6 +1,6 @@
-//! What the task of one Repository or Notifier receives.
+//! The services and the identity that the background task of one Repository or Notifier receives.
 //!
-//! A task reads Workspaces, and writes nothing to them except a request to fetch.
+//! A task reads Workspaces. Its only write to a Workspace is a request to fetch the source again.
 
 use std::sync::Arc;
 

@@ -11,7 +11,7 @@
 //!
 //! # Modules
 //!
-//! Imports point downward in this list.
+//! A module imports only those below it in this list.
 //!
 //! - `variable`, `condition`, `console`: input variables, custom conditions and console input
 //! - [`paths`]: finds the file paths that expressions can use
@@ -28,8 +28,8 @@
 //!   [`ashlar_funcs::FunctionContext`].
 //! - Steps, memory, nesting and time are charged to the run's [`Budget`](ashlar_funcs::Budget). The first exceeded limit ends
 //!   the run, and `try` and `can` cannot suppress it.
-//! - An expression reserves memory before it allocates it. Memory counts while it is in use, caches included, so code that
-//!   copies a value into another form must charge for the copy.
+//! - An expression reserves memory in the budget before it allocates. Memory counts for as long as it is in use, even
+//!   in a cache. Code that copies a value into another form must therefore charge the copy to the budget too.
 //! - A cache never hides a changed file.
 //! - Diagnostics never show sensitive or ephemeral values, even in loops and templates that remove their marks.
 //!

@@ -3,9 +3,10 @@
 //! If two plans differ, these attributes show which data source or object is the cause.
 //!
 //! For example, a drift check finds that the plan which awaits approval has another digest now. The operator looks up
-//! these attributes in the refreshed states of both plans, to find out whether only a value that differs at every read,
-//! such as a token, has changed. A *selector* is the path to the used part of a resource, in which `None` stands for
-//! every element.
+//! these attributes in the refreshed states of both plans. It can then see whether the only difference is a value that
+//! changes at every read, such as a token.
+//!
+//! A *selector* is the path to the used part of a resource, in which `None` stands for every element.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,7 +62,8 @@ impl Reads {
         Self::of_trace(trace, |mode| mode != Mode::Ephemeral)
     }
 
-    /// The attributes of managed resources that the providers refer to, directly or through reads.
+    /// The attributes of managed resources that the provider blocks refer to, directly or through data sources and
+    /// ephemeral resources.
     pub(crate) fn of_providers(tree: &Tree, arguments: &BlockArguments) -> Self {
         let mut trace = Trace::new(tree);
         let providers = arguments
@@ -73,7 +75,8 @@ impl Reads {
         Self::of_trace(trace, |mode| mode == Mode::Managed)
     }
 
-    /// Collects the references to resources whose mode is listed. The search continues through all other references.
+    /// Collects the references to resources whose mode `is_listed` accepts. For any other reference, such as one to a
+    /// local value, the search continues with the expressions that define it.
     fn of_trace(mut trace: Trace<'_>, is_listed: fn(Mode) -> bool) -> Self {
         let mut reads = Self::default();
         while let Some(used) = trace.next_use() {
@@ -162,7 +165,8 @@ fn add_changes<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
     }
 }
 
-/// The rest of a selector that starts at a whole resource, or `None` if it selects another instance.
+/// Returns the part of `selector` that applies inside the instance `key`, or `None` if it selects another instance. If
+/// the resource has `count` or `for_each`, the selector's first element is the instance key, which is removed.
 fn within<'s>(key: &InstanceKey, selector: &'s [Key]) -> Option<&'s [Key]> {
     match (key, selector) {
         (InstanceKey::None, _) | (_, []) => Some(selector),
@@ -194,7 +198,7 @@ fn collect(json: &Json, selector: &[Key], attribute: &mut Attribute, observed: &
         }
     };
 
-    // A key that the value does not have selects all of it.
+    // If the value lacks the key that the selector names, the whole value is selected.
     let (wanted, rest) = match selector {
         [Some(key), rest @ ..] if parts.iter().any(|(name, _)| name == key) => (Some(key), rest),
         [None, rest @ ..] => (None, rest),

@@ -98,7 +98,7 @@ impl<'a> Graph<'a> {
                 column.push(first);
             }
 
-            // A node is level with the middle of its dependencies, if that place is free.
+            // A node prefers the average vertical position of its dependencies. It moves down if that place is taken.
             let preferred_y = |key: &WorkspaceKey| {
                 let placed = dependencies(key).filter_map(|dependency| positions.get(dependency));
                 let rows: Vec<_> = placed.map(|point| point.y).collect();

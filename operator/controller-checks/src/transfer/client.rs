@@ -1,5 +1,7 @@
-//! The init container's side of a transfer. It connects directly, never through a proxy, and writes only a plan that is authentic
-//! and complete.
+//! Downloads a plan from the operator, in the init container of a check's Pod.
+//!
+//! The Pod has a *ticket*, which permits it to fetch one plan; the parent module describes the protocol. The client
+//! connects directly, never through a proxy, and writes only a plan that is authentic and complete.
 
 use std::{
     fs::{self, File},
@@ -57,7 +59,8 @@ impl FetchError {
     }
 }
 
-/// Redeems the ticket in a file, and writes its plan to `output`. An error contains neither the key nor any part of the plan.
+/// Downloads the plan that the ticket in the file `ticket` names, and writes it to `output`. An error contains neither
+/// the ticket's key nor any part of the plan.
 pub async fn fetch_plan(ticket: &Path, output: &Path) -> anyhow::Result<()> {
     let bytes =
         fs::read(ticket).with_context(|| format!("failed to read the ticket {}", ticket.display()))?;
@@ -73,8 +76,8 @@ pub async fn fetch_plan(ticket: &Path, output: &Path) -> anyhow::Result<()> {
         .with_context(|| format!("failed to write the plan to {}", output.display()))
 }
 
-/// How long to retry a failed download. The retries end before the attempt times out, because a timeout
-/// would hide their error.
+/// How long to retry a failed download. `expires_at` is the deadline of the check's Job. The retries end before that
+/// deadline, so that the check reports the download's error instead of a timeout.
 fn retry_period(expires_at: Timestamp, now: Timestamp) -> Duration {
     let remaining = Duration::try_from(expires_at.duration_since(now)).unwrap_or_default();
     (remaining * 3 / 4).min(MAX_RETRY_PERIOD)

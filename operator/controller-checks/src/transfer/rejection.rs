@@ -1,4 +1,7 @@
-//! Why the operator sends no plan. Only a status code is transmitted, so no text from the network reaches a status.
+//! The reasons why the operator rejects the request of a check's Pod for its plan.
+//!
+//! The Pod presents a *ticket*, which permits it to fetch one plan. A rejection is transmitted only as an HTTP status
+//! code, so no text from the network can reach the status of a Kubernetes object.
 
 use axum::http::StatusCode;
 

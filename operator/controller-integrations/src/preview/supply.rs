@@ -2,8 +2,11 @@
 //! upstream Workspaces. Pure.
 //!
 //! A *dependent* reads outputs of an *upstream* Workspace. For example, if a pull request changes the output `vpc_id`
-//! of `network`, the dependent `app` waits for the preview of `network`, and is then previewed with the new value. The
-//! supply is part of the dependent's *basis*, the hashes of its inputs, so another supply repeats its preview.
+//! of `network`, the dependent `app` waits for the preview of `network`, and is then previewed with the new value. This
+//! choice of outputs is the dependent's *supply*, and the links between the Workspaces form the *chain*.
+//!
+//! An *entry* records the preview of one Workspace, and its *basis* has the hashes of the preview's inputs. The supply
+//! is part of the basis, so a dependent is previewed again when its supply changes.
 
 use std::collections::BTreeMap;
 
@@ -22,8 +25,8 @@ use super::{
 pub(super) enum Supply {
     /// No output that the dependent reads changes, so it gets the current outputs.
     Current,
-    /// The dependent gets the planned outputs of these upstream Workspaces, which change an output that it reads. Holds the
-    /// basis of each one's entry, by name.
+    /// Some upstream Workspaces change an output that the dependent reads, so it gets their planned outputs. The map
+    /// has the basis of each such Workspace's entry, by the name of the Workspace.
     Planned(BTreeMap<String, String>),
     /// An output that the dependent reads changes, but `MAX_DEPENDENTS` other dependents already get planned outputs.
     /// This one gets the current outputs.
@@ -78,8 +81,9 @@ impl Supply {
         }
     }
 
-    /// The value of `Selection::upstreams` for the Workspace `name`. `None` if it neither gets nor
-    /// supplies planned outputs.
+    /// Hashes the supply of the Workspace `name`, and the names of the outputs that its dependents read. The hash
+    /// enters the basis as `Selection::upstreams`. It is `None` if the Workspace neither gets nor supplies planned
+    /// outputs.
     pub(super) fn hash(&self, chain: &Chain, name: &str) -> Option<ShortHash> {
         let received = match self {
             Self::Current if !chain.is_upstream(name) => return None,
@@ -124,6 +128,7 @@ fn explain_missing(entry: &WorkspacePreview) -> Option<String> {
         _ if Caveat::Conflict.applies_to(entry) => "has a merge conflict",
         _ if CheckState::of(entry) == CheckState::Inconclusive => "has an inconclusive check",
         (Unaffected | NoChanges | Planned, _) => return None,
+        // This Workspace was not planned because of its own upstream, so pass on the original cause.
         (_, Some(first_cause)) if Caveat::NotPlanned.applies_to(entry) => return Some(first_cause.clone()),
         (Failed, _) => "failed",
         (Denied, _) => "is denied",

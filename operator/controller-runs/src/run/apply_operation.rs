@@ -59,8 +59,9 @@ async fn edit_state(
 
 /// Waits for the reconciler's confirmation.
 ///
-/// For a copy of an external state, the source is verified first. While the source is locked, each attempt then fails
-/// before the confirmation, and leaves no Run object. Other errors are ignored here, because `edit_state` verifies again.
+/// A `Cutover` or `Recover` Operation copies an external state, its *source*, and fails while that source is locked. A
+/// failure before the confirmation leaves no Run object, so the source is verified first: otherwise, every retry would
+/// leave one. An outdated plan is ignored here, because `edit_state` verifies again and reports it.
 async fn confirm(
     session: &RunSession,
     locked: &LockedState,
@@ -74,7 +75,8 @@ async fn confirm(
     locked.confirm(session).await
 }
 
-/// Loads the edit, and checks that it is the approved one and that neither the state nor its source has changed.
+/// Loads the edit, and checks that it is the approved one. Also checks that the state has not changed since the plan,
+/// nor has the external state that the edit copies, if any.
 async fn load_verified(
     session: &RunSession,
     locked: &LockedState,
@@ -107,13 +109,15 @@ async fn write(
     if state.lineage.is_empty() {
         state.lineage = SystemHost::default().uuid();
     }
-    // The new serial must also exceed the last known one, because the state that is replaced may be lost or rolled back.
+    // The stored state may have been lost or rolled back. The new serial must therefore also exceed `expected_serial`,
+    // the last one that the Workspace's status recorded.
     let latest = locked.stored.state.serial.max(params.expected_serial);
     state.serial = state.serial.max(latest).saturating_add(1);
     let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
     let baseline = next_baseline(locked, params, &edit, &state);
 
-    // `begin` continues if archiving fails, but a recovery must not discard the only copy of a state.
+    // `begin` archives the old state too, but continues if that fails. A recovery must not discard the only copy of a
+    // state, so it archives here, where a failure stops it.
     if params.operation.spec.ty == OperationType::Recover {
         let limit = session.settings.retained_states;
         locked.store.archive(&locked.stored.state, limit).await?;
@@ -126,6 +130,7 @@ async fn write(
         name: params.operation.name.clone(),
         uid: params.operation.uid.clone(),
     };
+    // An *intent* is a change that an apply began, and whose outcome is unknown. Select those that the edit resolves.
     let mut resolved = locked.stored.uncertain.clone();
     resolved.retain(|intent| edit.resolves.contains(&intent.subject.to_string()));
 
@@ -133,8 +138,9 @@ async fn write(
     resolve_intents(locked, &resolved, Some(&state)).await?;
     let store = &locked.store;
     match edit.copied {
-        // Save the copied state and the ledger in one write. The ledger's entry permits overwriting the source of
-        // the copy, if that is also the replica.
+        // The *ledger* lists the versions of external states that Ashlar may overwrite. Add the copied version, because
+        // the source may also be the *replica*, to which Ashlar writes a copy of each state. The state and the ledger
+        // are saved in one write.
         Some(version) => {
             let mut ledger = Ledger::parse(store.replica_record().await);
             if params.operation.spec.ty == OperationType::Cutover {
@@ -153,7 +159,8 @@ async fn write(
     Ok(())
 }
 
-/// The stored baseline, adjusted to the `edited` state.
+/// The stored baseline, adjusted to the `edited` state. The *baseline* has the facts that later plans need in addition
+/// to the state, such as uncorrected drift and the outputs that are withheld because they may contain secrets.
 fn next_baseline(
     locked: &LockedState,
     params: &OperationApplyParams,
@@ -166,7 +173,7 @@ fn next_baseline(
     let dropped = baseline.limit_drift();
     baseline.forget_drift(dropped);
 
-    // The outputs of a state from another time or place have not been searched for secrets.
+    // The outputs of a restored or copied state have not been searched for secrets yet.
     if params.operation.spec.ty == OperationType::RestoreState || edit.copied.is_some() {
         after_restore(edited, &locked.stored.state, &mut baseline);
     }

@@ -12,7 +12,8 @@ use ashlar_value::{
 
 use super::{evaluator::Evaluator, resolve::Frame};
 
-/// Limits the diagnostics of one operator chain, because reporting each takes time proportional to its length.
+/// Limits the diagnostics of one operator chain, such as `a + b + c`. Reporting each diagnostic takes time proportional
+/// to the length of the chain.
 const MAX_CHAIN_DIAGS: usize = 100;
 
 /// An evaluated subexpression whose diagnostics have not been reported yet.
@@ -230,8 +231,8 @@ fn binary_result(op: BinaryOp, left: &Operand, right: &Operand) -> (Result<Value
     let unknown = || Value::unknown(result_type(op));
     let (result, relevant) = match left_influence.max(right_influence) {
         Influence::Absorbing(truth) => (Ok(Value::bool(truth)), stronger),
-        // The result is unknown, and only the stronger operand's diagnostics count. The exception is two unknown
-        // operands of which the left has errors: the next arm then reports the diagnostics of both.
+        // The result is unknown, and only the stronger operand's diagnostics count. If both operands are unknown and
+        // the left one has errors, the next arm applies instead, and reports the diagnostics of both.
         Influence::Unknown if left_influence != right_influence || !left.diags.has_errors() => {
             (Ok(ops::refine_not_null(unknown())), stronger)
         }

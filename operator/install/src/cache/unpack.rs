@@ -1,7 +1,7 @@
 //! Unpacks untrusted provider archives.
 //!
-//! Nothing is written outside the target directory, and no link is created. The central directory determines the
-//! required space before anything is written, and no file may exceed its declared size.
+//! Nothing is written outside the target directory, and no link is created. The required space is computed from the
+//! sizes that the zip file declares, before anything is written. No file may exceed its declared size.
 
 use std::{
     collections::BTreeSet,
@@ -189,7 +189,8 @@ impl<'a> ProviderZip<'a> {
                 return Err(UnpackError::Larger(name));
             }
 
-            // Sync before the rename, so that a cache entry is complete even after a power failure.
+            // The caller renames the directory into the cache. Sync first, so that a cache entry is complete even after
+            // a power failure.
             output.sync_all().map_err(write_error)?;
         }
         Ok(())

@@ -1,4 +1,6 @@
 //! The metadata from a remote source: available versions, and the location and expected hashes of a package.
+//!
+//! A `zh:` hash covers the zip archive of a package, and an `h1:` hash covers its unpacked files.
 
 use std::collections::BTreeMap;
 
@@ -36,7 +38,8 @@ pub(crate) struct PackageMetadata {
 #[derive(Clone, Debug)]
 pub(crate) enum ExpectedHashes {
     Registry {
-        /// The key that signed the list, or `None` if OpenTofu's registry has no key for the provider.
+        /// The ID of the key that signed the checksum file, or `None` if OpenTofu's registry has no key for the
+        /// provider.
         key: Option<String>,
         /// The `zh:` hash of this package.
         archive: String,
@@ -48,8 +51,10 @@ pub(crate) enum ExpectedHashes {
 }
 
 impl ExpectedHashes {
-    /// Checks the `zh:` hash before unpacking. If a mirror lists an `h1:` hash, only [`Self::verify`] can decide. The
-    /// error describes the expected hashes.
+    /// Checks the `zh:` hash before unpacking. The error describes the expected hashes.
+    ///
+    /// If a mirror lists an `h1:` hash, the package may still match once it is unpacked. The archive is then accepted,
+    /// and [`Self::verify`] decides.
     pub(crate) fn verify_archive(&self, archive: &str) -> Result<(), String> {
         let is_h1 = |hash: &String| hash::is_supported(hash) && hash.starts_with("h1:");
         match self {

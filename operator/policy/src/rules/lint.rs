@@ -39,8 +39,9 @@ impl Rules {
         warnings
     }
 
-    /// Returns the problems that `check` finds with the names in selectors and comparisons, as one text for each rule. Only
-    /// the caller knows which resource types, providers and namespaces exist.
+    /// Calls `check` for each name that a selector or a comparison mentions, and returns the problems as one text for
+    /// each rule. The caller supplies `check` because only it knows which resource types, providers and namespaces
+    /// exist.
     pub fn check_names(&self, check: impl Fn(RuleName<'_>) -> Option<String>) -> Vec<String> {
         let mut warnings = Vec::new();
         for (subject, report) in self.reports() {
@@ -97,7 +98,7 @@ pub fn validate(policy: &PlanPolicySpec) -> Vec<String> {
     }
 
     mistakes.extend(windows::window_mistakes(&policy.apply_windows));
-    // An invalid selector fails for any labels.
+    // An invalid namespace selector fails whatever the labels are, so matching empty labels is enough to validate it.
     if let Err(mistake) = selector::covers(policy, &Default::default()) {
         mistakes.push(mistake);
     }

@@ -1,6 +1,7 @@
 //! Opens the gRPC channel to a plugin, over a Unix socket or TCP.
 //!
-//! As in go-plugin, child processes use mutual TLS and sidecars use no encryption.
+//! A plugin is either a child process or a *sidecar*, which is already running in another container. As in go-plugin,
+//! child processes use mutual TLS and sidecars use no encryption.
 
 use std::{
     io,
@@ -27,8 +28,8 @@ const STREAM_WINDOW: u32 = 4 << 20;
 /// The HTTP/2 flow control window of the whole connection.
 ///
 /// The `h2` crate charges 256 bytes for each unread frame, and closes the connection if the total exceeds half of this
-/// window. The window is so large that a stream of small messages fills its own window first. A slow reader then only
-/// delays the provider.
+/// window. This window is so large that a stream of small messages exhausts `STREAM_WINDOW` before it reaches that
+/// limit. A slow reader therefore delays the provider, but does not close the connection.
 const CONNECTION_WINDOW: u32 = 1 << 30;
 
 /// Connects to a child process with mutual TLS.

@@ -100,8 +100,9 @@ const DENIED_ON_THIS_ARCH: &[i64] = &[];
 const IOPRIO_WHO_PROCESS: u64 = 1;
 const PRIO_PROCESS: u64 = 0;
 
-/// Calls that take a process ID, with the argument indexes and values that mean "the caller". Other values are denied,
-/// including the caller's actual ID, which a filter cannot recognize.
+/// Calls that take a process ID, and that a provider may use only on itself. Each has the pairs of argument index and
+/// value that mean "the caller", such as the ID 0. Other values are denied, including the caller's actual ID, which a
+/// filter cannot recognize.
 const SELF_ONLY: &[(i64, &[(u8, u64)])] = &[
     (libc::SYS_prlimit64, &[(0, 0)]),
     (libc::SYS_sched_setaffinity, &[(0, 0)]),

@@ -1,4 +1,5 @@
-//! A compact schema format in which each type is decoded on first use.
+//! A compact format for provider schemas, in which each *type*, such as a resource type or a data source, is decoded on
+//! first use.
 //!
 //! The format is a magic line, a SHA-256 digest of the rest, an index, and one separately compressed protobuf message
 //! per type. Packing validates every type, so an invalid schema fails immediately and not on first use.
@@ -164,7 +165,7 @@ impl Packer {
     }
 }
 
-/// Converts the parts that are not loaded lazily: the provider blocks, functions and capabilities.
+/// Converts the *head* of a schema, which is not loaded lazily: the provider blocks, functions and capabilities.
 fn head(response: v6::SchemaResponse) -> Result<ProviderSchema, SchemaError> {
     let provider = response
         .provider

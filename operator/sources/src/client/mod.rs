@@ -1,4 +1,5 @@
-//! The public HTTP client for provider downloads. It has the address checks, limits and retries of `http`.
+//! The HTTP client that this crate exports for provider downloads. It has the address checks, limits and retries of the
+//! `http` module.
 
 pub(crate) mod api;
 pub(crate) mod oci;
@@ -91,7 +92,8 @@ impl Client {
         Instant::now() + self.http.limits.time
     }
 
-    /// The host that serves the providers on `host`, given the choice of public registry.
+    /// The host to contact for the providers whose addresses name `host`. `public` selects whether Terraform's or
+    /// OpenTofu's registry serves the default host, `registry.terraform.io`.
     pub fn registry_host<'a>(&self, host: &'a str, public: PublicRegistry) -> &'a str {
         public.resolve(host, &self.keyring)
     }

@@ -31,8 +31,8 @@ pub(crate) async fn sign(
 
     let mut url = String::from(address.http_url()?);
     if service == "s3" {
-        // S3 verifies the signature against the decoded key, so encoded slashes are restored. That is harmless in the query,
-        // which the signer encodes again.
+        // S3 verifies the signature against the decoded object key, so `%2F` must be signed as `/`. The replacement
+        // also affects the query, which is harmless because the signer encodes the query again.
         url = url.replace("%2F", "/");
     }
     let unsigned = http::Request::builder()

@@ -1,8 +1,10 @@
 //! Attribute accesses, indexes and splats after a term.
 //!
-//! Each [`Suffix`] is parsed on its own and then applied to a [`Chain`]. A splat suspends the expression built so
-//! far, and later suffixes apply to its element. `[*]` extends to the end of the chain, and `.*` to the next bracket.
-//! Consecutive constant steps share one node, so references can be found without evaluation.
+//! Each [`Suffix`] is parsed on its own and then applied to a [`Chain`]. Consecutive constant steps share one node, so
+//! references can be found without evaluation.
+//!
+//! At a splat, the expression built so far is set aside as the splat's source, and later suffixes apply to each element
+//! of that source. `[*]` extends to the end of the chain, and `.*` to the next bracket.
 //!
 //! For example, `a[*].b[0]` applies `.b[0]` to each element of `a`. The legacy form `a.*.b[0]` applies only `.b` to
 //! each element, and then takes the first result.
@@ -48,7 +50,9 @@ enum Suffix {
 /// A splat that is still collecting suffixes.
 struct OpenSplat {
     source: Box<Expr>,
+    /// The height of the syntax tree of `source`, for the nesting limit.
     source_height: u32,
+    /// The span of the whole `[*]` or `.*`.
     marker: Span,
     /// The span of the star if this is a *legacy* splat, `.*`. It is `None` for `[*]`.
     legacy_star: Option<Span>,
@@ -69,7 +73,8 @@ impl Chain {
         self.splats.last().map_or(self.term, |splat| splat.marker)
     }
 
-    /// Returns the star of an open `.*`. Terraform reports most errors in its suffixes there.
+    /// Returns the span of the star if the innermost open splat is a `.*`. Terraform reports most errors in the
+    /// suffixes of such a splat at its star.
     fn legacy_star(&self) -> Option<Span> {
         self.splats.last()?.legacy_star
     }
@@ -122,7 +127,8 @@ impl Chain {
         };
     }
 
-    /// Reports an incomplete suffix. It discards an open `.*`, or otherwise invalidates the current expression.
+    /// Reports an incomplete suffix, and returns the expression with which the chain continues. Inside an open `.*`,
+    /// the splat is discarded and its source is returned. Otherwise, the result is an invalid expression.
     fn abandon(&mut self, parser: &mut Parser<'_>, period: Span) -> Expr {
         match self.legacy_star() {
             None => parser.report(parser.next_span(), None, MISSING_NAME),

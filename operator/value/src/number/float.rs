@@ -86,11 +86,11 @@ impl Float {
             return None;
         }
 
-        let magnitude = u64::try_from(&self.mantissa << usize::try_from(self.exponent).ok()?).ok()?;
+        let absolute = u64::try_from(&self.mantissa << usize::try_from(self.exponent).ok()?).ok()?;
         if self.negative {
-            0i64.checked_sub_unsigned(magnitude)
+            0i64.checked_sub_unsigned(absolute)
         } else {
-            i64::try_from(magnitude).ok()
+            i64::try_from(absolute).ok()
         }
     }
 
@@ -113,7 +113,7 @@ impl Float {
             self.clone().rounded(precision as u32)
         };
 
-        let magnitude = if float.magnitude() > f64::MAX_EXP.into() {
+        let absolute = if float.magnitude() > f64::MAX_EXP.into() {
             f64::INFINITY
         } else {
             let mantissa = u64::try_from(&float.mantissa).unwrap_or(0) as f64;
@@ -121,7 +121,7 @@ impl Float {
             let half = float.exponent / 2;
             mantissa * 2f64.powi(half as i32) * 2f64.powi((float.exponent - half) as i32)
         };
-        if self.negative { -magnitude } else { magnitude }
+        if self.negative { -absolute } else { absolute }
     }
 
     /// Compares absolute values.
@@ -144,7 +144,7 @@ impl Float {
         }
 
         match a.cmp(&b) {
-            // Rounding to nearest makes a sum of zero positive.
+            // As in IEEE 754, the sum of two opposite numbers is positive zero.
             Ordering::Equal => Self::new(false, UBig::ZERO, 0),
             Ordering::Greater => Self::new(self.negative, a - b, exponent),
             Ordering::Less => Self::new(other.negative, b - a, exponent),
@@ -162,7 +162,8 @@ impl Float {
 
     /// Divides by a nonzero number, with enough bits that rounding the result to `precision` is correct.
     pub(super) fn divide(&self, other: &Self, precision: u32) -> Self {
-        // Compute extra bits for rounding. The sticky bit distinguishes an exact tie from a slightly larger quotient.
+        // Compute extra bits for rounding. The last one, the *sticky* bit, is set if the division leaves a remainder.
+        // It distinguishes an exact tie from a slightly larger quotient.
         let required_bits = precision as usize + 2 + other.mantissa.bit_len();
         let shift = required_bits.saturating_sub(self.mantissa.bit_len());
         let (quotient, remainder) = (&self.mantissa << shift).div_rem(&other.mantissa);
@@ -175,7 +176,7 @@ impl Float {
     }
 }
 
-/// Scales both mantissas to the lower exponent. The exponent limit bounds the shift.
+/// Scales both mantissas to the lower exponent. The parent module's `EXPONENT_LIMIT` bounds the shift.
 fn aligned(a: &Float, b: &Float) -> [UBig; 2] {
     let lower = a.exponent.min(b.exponent);
     [a, b].map(|float| {

@@ -52,7 +52,7 @@ impl EarlyScope<'_> {
             return (None, diags);
         }
 
-        // A local that fails evaluates to an unknown value.
+        // The error is ignored, because a local that fails evaluates to an unknown value.
         let _ = self.prepare_locals(&referenced_locals(expr));
         let (value, errors) = evaluate(expr, self);
         let failed = errors.has_errors();
@@ -194,6 +194,7 @@ impl EarlyScope<'_> {
     fn check_call_references(&self, expr: &Expr, argument: &str) -> Result<(), Diags> {
         let (references, diags) = match self.dialect() {
             Dialect::Terraform => references(expr),
+            // This check is complete, so it leaves no references for the loop below.
             Dialect::OpenTofu => (Vec::new(), self.check_static_references(expr)),
         };
         if diags.has_errors() {
@@ -223,7 +224,8 @@ impl EarlyScope<'_> {
         let mut diags = Diags::new();
         let input = expr.map(|expr| {
             let (value, errors) = evaluate(expr, self);
-            // If a function needed files that are unavailable, its errors are dropped and the value is unknown.
+            // The loader can run without access to files. If a function such as `file` failed for that reason, the
+            // expression is not invalid: its errors are dropped, and its value is unknown.
             let value = if self.context.take_needed_files() {
                 Value::dynamic()
             } else {
@@ -266,7 +268,7 @@ impl EarlyScope<'_> {
             }
         };
 
-        // If a function needed files that are unavailable, its errors are dropped and the value is unknown.
+        // As in `variable_value`, an expression that needs files is unknown if the loader has no access to them.
         let (value, diags) = if self.context.take_needed_files() {
             (Value::dynamic(), Diags::new())
         } else {

@@ -1,4 +1,4 @@
-//! Records an approval or a rejection, with the checks of `kubectl ashlar approve`.
+//! Records an approval or a rejection, after the same validation as in `kubectl ashlar approve`.
 
 use ashlar_api::{ApprovalDecision, ConsoleUrl, PullRequest, Workspace};
 use ashlar_client::{approval, plan, user::current_user, workspace};
@@ -104,8 +104,9 @@ pub(in crate::pages) async fn decide(
         );
     }
 
-    // As in the plugin, an interactive approval needs a diff that the user can read and verify. Otherwise an author could
-    // turn off the publication of diffs, and get a plan approved unseen.
+    // As in the plugin, an interactive approval needs a diff that the user can read and verify. Otherwise an author
+    // could turn off the publication of diffs, and get a plan approved unseen. The diff is loaded here only to fail if
+    // it is unavailable.
     if let (ApprovalDecision::Approve, Some(subject)) = (form.decision, &subject) {
         let key = subject.diff_key(&console.diffs, &access, &workspace).await?;
         console.diffs.changes(&access, &key).await?;

@@ -1,4 +1,4 @@
-//! Reads the diffs and the output of checks for a comment.
+//! Reads the diffs and the output of checks for the comment on a pull request.
 //!
 //! Each diff is reduced to an [`Extract`], the part that a comment can use. The extracts are cached, so that an update
 //! of the comment reads only new diffs.
@@ -12,7 +12,7 @@ use crate::repository::comment::{CheckOutputs, Extract, Extracts, affected, rank
 
 /// The number of diffs that one comment uses.
 const MAX_DIFFS: usize = 500;
-/// The limits of one diff: its Plan objects, and its size after decompression.
+/// The limits of one diff: the number of Plan objects that store its parts, and its size after decompression.
 const MAX_PARTS: i32 = 8;
 const MAX_DIFF_BYTES: usize = 32 << 20;
 /// Bounds the extracts of one comment, and the cache of one Repository.
@@ -36,7 +36,8 @@ impl ExtractCache {
         self.requests.retain(|number, _| is_needed(*number));
     }
 
-    /// Reads the most urgent diffs first. Omits those that are missing, modified or beyond the limits.
+    /// Returns the extracts for the pull request `number`. Diffs are read in the order in which the comment lists their
+    /// Workspaces, so the limits omit the least important ones. Missing and modified diffs are omitted too.
     pub(super) async fn read(
         &mut self,
         api: &Api<Plan>,
@@ -86,7 +87,8 @@ impl ExtractCache {
     }
 }
 
-/// Reads the most urgent outputs. Omits those that are missing or modified.
+/// Reads the output of at most `MAX_OUTPUTS` checks, starting with the checks that have not passed. Omits output that
+/// is missing or modified.
 pub(super) async fn read_check_outputs(
     api: &Api<Plan>,
     status: &PullRequestStatus,

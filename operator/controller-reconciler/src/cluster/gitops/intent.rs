@@ -1,7 +1,11 @@
 //! Decides whether the deletion of a Workspace is a removal, or part of a rename, a move or a re-creation. Pure.
 //!
-//! An *owner* is an Application, a Kustomization or a Helm release. It *desires* the Workspaces that its manifests contain, and
-//! *claims* a deleted Workspace by applying it again. An owner is *behind* if it has not seen the revision that caused the prune.
+//! An *owner* is an Application, a Kustomization or a Helm release. It *desires* the Workspaces that its manifests
+//! contain, and *prunes* (deletes) those that they no longer contain. It *claims* a deleted Workspace by applying it
+//! again. An owner is *behind* if it has not seen the revision that caused the prune.
+//!
+//! A *successor* is a Workspace that continues with the state of the deleted one. *Evidence* is any sign that the
+//! deletion is not a removal. With evidence, the destroy needs approval.
 
 use ashlar_api::{Workspace, WorkspaceStatus};
 use ashlar_controller_model::reporting::bookkeeping::RecordedEvidence;
@@ -16,29 +20,30 @@ use crate::cluster::{dependencies::dependents::secret_of, watches::index::Object
 pub(crate) const STILL_DESIRED: &str = "StillDesired";
 
 /// How long a destroy waits for an owner that is behind. By default, Argo CD polls every three minutes, and reports an
-/// error only at the first poll three minutes after it occurred. An owner that is still behind after this time is not
-/// working.
+/// error only once it has lasted for another three minutes. An owner that is still behind after `MAX_BEHIND` is assumed
+/// not to be working.
 const MAX_BEHIND: SignedDuration = SignedDuration::from_secs(600);
 
 /// A deleted Workspace, and what the operator knows about it without asking a tool.
 pub(crate) struct Deletion<'a> {
     pub(crate) workspace: &'a Workspace,
-    /// The Workspaces of its namespace. Use the list that was searched for a successor, or one could appear unnoticed.
+    /// The Workspaces of its namespace. This must be the list that was searched for a successor. With a newer list, a
+    /// successor that was created in between would count as neither found nor missing.
     pub(crate) local: &'a [Workspace],
     pub(crate) terminating: Option<&'a TerminatingNamespace>,
-    /// Its trackers before the deletion. Empty if this process did not see them.
+    /// The owners that its labels and annotations named before the deletion. Empty if this process did not see them.
     pub(crate) earlier_trackers: &'a [Tracker],
-    /// Whether its owner has had no time to report a prune.
+    /// Whether the deletion is so recent that the owner's status may not show the prune yet.
     pub(crate) is_recent: bool,
     pub(crate) now: Timestamp,
-    /// A list of all Applications or Kustomizations from before this time is not used.
+    /// A cached list of all Applications or Kustomizations is used only if it is not older than this time.
     pub(crate) listed_since: Timestamp,
 }
 
 /// The namespace of a deleted Workspace, if it is being deleted too.
 pub(crate) struct TerminatingNamespace {
     pub(crate) metadata: ObjectMeta,
-    /// The names of the Workspaces whose states have been moved out of it.
+    /// The names of the Workspaces whose states have been moved from this namespace to the operator's.
     pub(crate) state_owners: Vec<String>,
 }
 
@@ -52,7 +57,8 @@ pub(crate) enum Intent {
     Desired(SuccessorEvidence),
     /// A request failed, so evidence may exist.
     Failed(String),
-    /// The Workspace was pruned, but `owner` has not seen that revision, which may have moved the manifest there.
+    /// The Workspace was pruned by a revision that `owner` has not seen yet. That revision may have moved the manifest
+    /// to `owner`, so the destroy waits, at most until the time `until`.
     Behind { owner: ObjectKey, until: Timestamp },
     /// Its owner no longer desires it.
     Removed,
@@ -63,23 +69,29 @@ pub(crate) enum Intent {
 pub(crate) enum SuccessorEvidence {
     /// This owner desires the Workspace.
     Listed(ObjectKey),
-    /// This Application desires a Workspace with this name, which does not exist. Its status does not show that one's state.
+    /// This Application desires a Workspace with this name, which does not exist yet. The Application's status does not
+    /// show which state that Workspace will use, so it may be the successor.
     MissingWorkspace(ObjectKey, String),
-    /// The Workspace's owner, or another one that may have received the manifest, failed. Its status does not show what it desires.
+    /// This owner has failed, so its status does not show what it desires. It is either the Workspace's own, or another
+    /// one that may have received the manifest.
     NotCompared(ObjectKey),
     /// A sync has applied the Workspace again after its deletion.
     ClaimedAgain,
-    /// This Kustomization applied the terminating Namespace, and applies no Workspace until that is gone.
+    /// This Kustomization has applied the terminating Namespace again. It cannot apply a Workspace there until the old
+    /// Namespace is gone.
     ClaimedNamespace(ObjectKey),
-    /// This Workspace of the same Application waits for the state of another one.
+    /// The Workspace with this name, in the same Application, waits to take over the state of a third one. That is a
+    /// rename, so the deleted Workspace may have been renamed too.
     Sibling(String),
-    /// This Workspace looks like the successor, but has another state.
+    /// `successor` looks like the successor, but uses a different state.
     OtherState {
         successor: ObjectKey,
-        /// The fields that would name the deleted Workspace's state. `None` if the successor is in another namespace.
+        /// The fields that `successor` needs in order to use the deleted Workspace's state. `None` if it is in another
+        /// namespace.
         correction: Option<String>,
     },
-    /// There was evidence, and no owner has shown a removal since. Deleting a stuck Application must not start the destroy.
+    /// An earlier reconcile found evidence, and no owner has shown a removal since. The evidence outlasts its owner, so
+    /// that deleting a stuck Application does not start the destroy.
     Earlier,
 }
 
@@ -103,7 +115,7 @@ pub(super) enum Owner {
     Untracked,
     #[default]
     Unreadable,
-    /// It is not being deleted, and was last compared with its manifests at this time.
+    /// The owner is not being deleted. Holds the time at which it last compared its manifests with the cluster.
     Active(Option<Timestamp>),
     Terminating {
         deletes_objects: bool,
@@ -124,7 +136,8 @@ impl Deletion<'_> {
         }
     }
 
-    /// Whether an owner has to create this desired Workspace, for the first time or again. Its next spec is then unknown.
+    /// Whether an owner has yet to create the Workspace `desired`, for the first time or again. It is then unknown
+    /// which state that Workspace will use.
     fn awaits_creation(&self, desired: &ObjectKey) -> bool {
         let is_deleted = |other: &Workspace| {
             other.name_any() == desired.name && other.metadata.deletion_timestamp.is_some()
@@ -144,8 +157,8 @@ impl Deletion<'_> {
 }
 
 impl Owner {
-    /// Whether the owner has withdrawn a claim that it made at the time `claimed`: it is being deleted, or has compared
-    /// its manifests since. Call this only for an owner that does not list the Workspace.
+    /// Whether the owner has withdrawn a claim that it made at the time `claimed`. It has if it is being deleted, or
+    /// has compared its manifests since. Call this only for an owner that does not list the Workspace.
     pub(super) fn has_withdrawn(self, claimed: Timestamp) -> bool {
         match self {
             Self::Terminating { .. } => true,
@@ -232,17 +245,20 @@ pub(super) fn decide(findings: &[Result<ToolFinding, String>], deletion: &Deleti
         return Intent::Desired(evidence);
     }
 
-    // `secretSuffix` is immutable, so a successor that named the wrong state is deleted and created again.
+    // `secretSuffix` is immutable, so a user corrects a successor that names the wrong state by deleting it and
+    // creating it again. Earlier evidence stays valid while such a Workspace is awaited.
     let mut desired = read().flat_map(|finding| &finding.desired);
     if was_desired(deletion.workspace) && desired.any(|key| deletion.awaits_creation(key)) {
         return Intent::Desired(SuccessorEvidence::Earlier);
     }
 
+    // In a cascade, the owner is being deleted together with its objects.
     let is_cascade = owners.contains(&Owner::Terminating {
         deletes_objects: true,
     });
     if let Some(owner) = read().find_map(|finding| finding.behind.clone()) {
-        // A Kustomization does not show its failure while it retries, or while it applies the fix.
+        // Earlier evidence stays valid while another owner is behind. A cascade ends that, unless that owner is a
+        // Kustomization: it may still have failed, and does not show this while it retries or applies the fix.
         if was_desired(deletion.workspace) && (!is_cascade || owner.kind == "Kustomization") {
             return Intent::Desired(SuccessorEvidence::Earlier);
         }
@@ -265,7 +281,7 @@ pub(super) fn decide(findings: &[Result<ToolFinding, String>], deletion: &Deleti
     }
 }
 
-/// The evidence that needs no access to an owner.
+/// Finds evidence in the Workspaces themselves: a new claim on the deleted one, or a sibling that is being renamed.
 fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<SuccessorEvidence> {
     if let Some(claimed) = claimed_at(&deletion.workspace.metadata, deletion.earlier_trackers) {
         // Any of the owners may have made the claim.
@@ -283,9 +299,10 @@ fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<Succe
     find_sibling(deletion).map(|sibling| SuccessorEvidence::Sibling(sibling.name_any()))
 }
 
-/// Finds another Workspace of the same Application that waits for a state that a third Workspace names.
+/// Finds a *sibling*: another Workspace of the same Application that waits to take over the state of a third one.
 ///
-/// Flux and Helm apply before they prune, so only a sibling in an Application suggests a successor that is yet to come.
+/// A sibling shows that a rename is in progress, so the successor of the deleted Workspace may be yet to come. This
+/// applies only to Argo CD. Flux and Helm apply before they prune, so their successors already exist.
 fn find_sibling<'a>(deletion: &Deletion<'a>) -> Option<&'a Workspace> {
     let own = &deletion.workspace.metadata;
     let others = || {
@@ -305,8 +322,8 @@ fn find_sibling<'a>(deletion: &Deletion<'a>) -> Option<&'a Workspace> {
         let Some(secret) = secret_of(sibling) else {
             return false;
         };
-        others().any(|owner| {
-            owner.metadata.name != sibling.metadata.name && secret_of(owner).as_ref() == Some(&secret)
+        others().any(|third| {
+            third.metadata.name != sibling.metadata.name && secret_of(third).as_ref() == Some(&secret)
         })
     };
     others().find(|sibling| is_waiting(sibling) && shares_state(sibling))
@@ -317,7 +334,7 @@ fn was_desired(workspace: &Workspace) -> bool {
     workspace.status.as_ref().and_then(still_desired).is_some()
 }
 
-/// The condition, if the last reconcile found evidence.
+/// The condition `StillDesired`, if the last reconcile found evidence.
 pub(super) fn still_desired(status: &WorkspaceStatus) -> Option<&Condition> {
     let mut conditions = status.conditions.iter();
     conditions.find(|condition| condition.type_ == STILL_DESIRED && condition.status == "True")

@@ -1,4 +1,4 @@
-//! Finds the tools that manage an object, and their writes, in its metadata. Pure.
+//! Reads from an object's metadata which GitOps tools manage the object, and when they wrote it. Pure.
 //!
 //! A *tracker* is the Application, Kustomization or Helm release that the labels and annotations name. A *sync* is a write by one
 //! of these tools.
@@ -32,7 +32,7 @@ const TRACKING_KEYS: [&str; 7] = [
 ];
 pub(crate) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
-/// Argo CD applies under the first name, and creates or replaces under the second.
+/// Argo CD's field managers. It uses the first for an apply, and the second to create or replace an object.
 const ARGO_MANAGERS: [&str; 2] = ["argocd-controller", "argocd-application-controller"];
 const FLUX_MANAGER: &str = "kustomize-controller";
 const HELM_MANAGERS: [&str; 2] = ["helm", "helm-controller"];
@@ -52,7 +52,8 @@ pub(crate) struct Instance {
     pub(crate) namespace: Option<String>,
     pub(crate) name: String,
     installation: Option<String>,
-    /// False if the name may be something else, such as the Helm release in `app.kubernetes.io/instance`.
+    /// Whether `name` is certainly that of an Application. For example, `app.kubernetes.io/instance` can also name a
+    /// Helm release.
     pub(crate) is_certain: bool,
 }
 
@@ -80,7 +81,8 @@ pub(crate) fn trackers(metadata: &ObjectMeta) -> Vec<Tracker> {
     all.into_iter().flatten().collect()
 }
 
-/// Whether any tool manages the object. Argo CD can also track by a label with a custom key, which only its field manager shows.
+/// Whether any tool manages the object. Argo CD can be configured to track by a label with a custom key. No tracker is
+/// found then, so its field manager counts too.
 pub(crate) fn is_tracked(metadata: &ObjectMeta) -> bool {
     !trackers(metadata).is_empty() || has_argo_manager(metadata)
 }
@@ -95,16 +97,17 @@ fn has_argo_manager(metadata: &ObjectMeta) -> bool {
     entries.any(|entry| ARGO_MANAGERS.contains(&manager(entry)))
 }
 
-/// Whether Argo CD or Flux has written the object since Helm did. The release then remains, but is no longer upgraded.
+/// Whether Argo CD or Flux has written the object more recently than Helm. The Helm release then still exists, but is
+/// no longer upgraded.
 pub(super) fn is_adopted_from_helm(metadata: &ObjectMeta) -> bool {
-    let is_other = |entry: &ManagedFieldsEntry| {
+    let is_argo_or_flux = |entry: &ManagedFieldsEntry| {
         ARGO_MANAGERS.contains(&manager(entry)) || manager(entry) == FLUX_MANAGER
     };
     // A program that embeds Helm writes under its own name.
     let is_helm = |entry: &ManagedFieldsEntry| {
-        HELM_MANAGERS.contains(&manager(entry)) || (!is_other(entry) && owns_key(entry, &[HELM_NAME]))
+        HELM_MANAGERS.contains(&manager(entry)) || (!is_argo_or_flux(entry) && owns_key(entry, &[HELM_NAME]))
     };
-    last_write(metadata, is_other) > last_write(metadata, is_helm)
+    last_write(metadata, is_argo_or_flux) > last_write(metadata, is_helm)
 }
 
 /// The Application that the metadata names, or may name.
@@ -151,7 +154,8 @@ pub(crate) fn has_same_application(one: &ObjectMeta, other: &ObjectMeta) -> bool
     identity(one).is_some_and(|own| identity(other) == Some(own))
 }
 
-/// Whether a sync made the writes of this entry of `metadata.managedFields`. An Argo CD action is no sync.
+/// Whether a sync made the writes of this entry of `metadata.managedFields`. A resource action that a user runs in Argo
+/// CD does not count as a sync.
 pub(crate) fn is_sync_manager(metadata: &ObjectMeta, entry: &ManagedFieldsEntry) -> bool {
     match manager(entry) {
         // Argo CD 3.2 uses this name when it migrates an object to server-side apply.
@@ -162,7 +166,8 @@ pub(crate) fn is_sync_manager(metadata: &ObjectMeta, entry: &ManagedFieldsEntry)
 
 /// Whether Argo CD applied this manifest.
 ///
-/// A manifest that a user has exported also has the tracking ID, together with fields that the operator or the API server wrote.
+/// The tracking ID alone does not prove this, because a user can export the object and apply it with kubectl. Such a
+/// manifest is recognized by the fields that the operator or the API server wrote.
 fn is_argo_manifest(text: &str) -> bool {
     let manifest: Value = serde_json::from_str(text).unwrap_or_default();
     let metadata = &manifest["metadata"];
@@ -183,9 +188,10 @@ fn last_write(metadata: &ObjectMeta, is_wanted: impl Fn(&ManagedFieldsEntry) -> 
     wanted.filter_map(|entry| Some(entry.time.as_ref()?.0)).max()
 }
 
-/// When a sync last applied the object after its deletion. `earlier` has its trackers from before the deletion, if they are known.
+/// When a sync last *claimed* the object, which means that it applied the object after its deletion. `earlier` has the
+/// object's trackers from before the deletion, and is empty if they are unknown.
 ///
-/// An apply that changes nothing leaves no trace.
+/// An apply that changes nothing is not detected, because it leaves no trace in the metadata.
 pub(super) fn claimed_at(metadata: &ObjectMeta, earlier: &[Tracker]) -> Option<Timestamp> {
     let deleted = metadata.deletion_timestamp.as_ref()?.0;
     if let Some(written) = synced_at(metadata)

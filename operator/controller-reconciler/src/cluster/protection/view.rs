@@ -1,7 +1,11 @@
-//! The objects that the watches have reported, the annotations that follow from them, and the pending work. It performs no I/O.
+//! Derives the annotations that protect a namespace from the watched objects, and tracks the pending work. It performs
+//! no I/O.
 //!
-//! A *scope* is a watched namespace, or the whole cluster. A Workspace is *released* when the reconciler announces that it is
-//! about to remove the finalizer. It then counts as gone, although the watch still reports it.
+//! A *scope* is a watched namespace, or the whole cluster. A `Mirror` holds a summary of each object of one watch. A
+//! `Destroy` has the facts about a Workspace whose deletion would destroy resources.
+//!
+//! A Workspace is *released* when the reconciler announces that it is about to remove the finalizer. It then counts as
+//! gone, although the watch still reports it.
 //!
 //! `watches` writes to the `View`, and schedules the namespaces that a change affects. The [parent module](super),
 //! which describes the annotations, calls `View::update` for each namespace that is due and writes the result.
@@ -33,11 +37,11 @@ const READ_RETRY: Duration = Duration::from_secs(60);
 
 #[derive(Clone)]
 pub struct ProtectionSettings {
-    /// The part of the annotation keys before the slash. Each release has its own.
+    /// The part of the annotation keys before the slash. Each Helm release of the operator has its own.
     pub prefix: String,
     pub operator_namespace: String,
     pub scopes: Vec<Scope>,
-    /// Selects the Workspaces of this shard.
+    /// Selects the Workspaces that this operator serves.
     pub label_selector: Option<String>,
     pub jobs_by_default: bool,
 }
@@ -47,7 +51,7 @@ pub struct ProtectionSettings {
 pub(super) struct Member {
     pub(super) uid: String,
     pub(super) destroy: Option<Destroy>,
-    /// The Workspaces of other namespaces whose destroys would wait for it, as `NAMESPACE/NAME`.
+    /// This Workspace's dependencies in other namespaces, as `NAMESPACE/NAME`. Their destroys would wait for it.
     pub(super) uses: BTreeSet<String>,
 }
 
@@ -55,9 +59,9 @@ pub(super) struct Member {
 #[derive(Default)]
 pub(super) struct Contents {
     pub(super) workspaces: Mirror<Member>,
-    /// The ProviderConfigs that have a token.
+    /// The ProviderConfigs that need a service account token, which cannot be created in a terminating namespace.
     pub(super) token_configs: Mirror<()>,
-    /// The facts from each state Secret's record. Secrets without any are omitted.
+    /// The facts that each state Secret records. Secrets without such facts are omitted.
     pub(super) states: Mirror<StateFacts>,
 }
 
@@ -75,7 +79,7 @@ pub(super) struct StateFacts {
 pub(super) struct View {
     pub(super) namespaces: Mirror<ObjectMeta>,
     pub(super) policies: Mirror<PlanPolicySpec>,
-    /// The ClusterProviderConfigs that have a token.
+    /// The ClusterProviderConfigs that need a service account token.
     pub(super) token_configs: Mirror<()>,
     pub(super) scopes: BTreeMap<Scope, Contents>,
     /// The resource types in each Workspace's state. They are read only if a rule selects by type.
@@ -124,7 +128,7 @@ impl Contents {
         self.states.get(&destroy.workspace.namespace, &state.secret)
     }
 
-    /// The actions that any destroy in the namespace can have in addition to `delete` and `forget`.
+    /// The kinds of change, other than `delete` and `forget`, that the destroy plans in the namespace can contain.
     fn further_actions(&self, namespace: &str) -> Vec<ChangeAction> {
         let mut actions = Vec::new();
         for destroy in self.destroys(namespace) {
@@ -136,13 +140,15 @@ impl Contents {
 }
 
 impl View {
-    /// A namespace that is already scheduled is updated once, at the earlier time.
+    /// Schedules an update of the namespace's annotations. A namespace that is already scheduled is updated once, at
+    /// the earlier time.
     pub(super) fn schedule(&mut self, namespace: &str, time: Instant) {
         let scheduled = self.due.entry(namespace.to_owned()).or_insert(time);
         *scheduled = time.min(*scheduled);
     }
 
-    /// Schedules a namespace and the namespaces that share outputs with it, whose dependents may have changed.
+    /// Schedules `namespace`, and each namespace with a Workspace that shares its outputs with `namespace`. Such a
+    /// Workspace may have gained or lost a dependent.
     pub(super) fn schedule_with_dependencies(&mut self, namespace: &str, time: Instant) {
         let members = self
             .scopes
@@ -191,7 +197,8 @@ impl View {
         }
     }
 
-    /// `names` is `None` if the state could not be read. Every rule then counts until a retry succeeds.
+    /// Stores the resource types in a Workspace's state. `names` is `None` if the state could not be read. Until a
+    /// retry succeeds, every rule is then assumed to match the state's types.
     pub(super) fn set_types(&mut self, destroy: Destroy, names: Option<BTreeSet<String>>, now: Instant) {
         self.schedule(&destroy.workspace.namespace, now);
 
@@ -206,7 +213,8 @@ impl View {
         }
     }
 
-    /// Returns `None` if the namespace is not protected, or if a watch has not listed its objects yet.
+    /// Computes the changes to a namespace's annotations. Returns `None` if the namespace is not protected, or if a
+    /// watch has not listed its objects yet.
     pub(super) fn update(
         &mut self,
         settings: &ProtectionSettings,
@@ -223,8 +231,8 @@ impl View {
             return None;
         }
 
-        // In a terminating namespace, a released Workspace counts until it is really gone. `has-workspaces` also
-        // protects the Role that lets the operator remove the finalizer.
+        // In a terminating namespace, `has-workspaces` also protects the Role that lets the operator remove the
+        // finalizer. A released Workspace therefore counts there until it is really gone.
         let is_active = metadata.deletion_timestamp.is_none();
         let (released, members): (Vec<&Member>, Vec<&Member>) = contents
             .workspaces
@@ -317,7 +325,8 @@ impl View {
         })
     }
 
-    /// Drops unneeded resource types, and schedules a read of outdated types, which stay in use until then.
+    /// Schedules a read of the resource types of each Workspace whose state has changed or was never read. The old
+    /// types stay in use until that read. Types that no rule needs are dropped.
     fn request_types(&mut self, namespace: &str, now: Instant) {
         let rules = self.rules(namespace);
         let selects_by_type = rules.iter().any(|(_, rule)| !type_patterns(rule).is_empty());

@@ -1,10 +1,11 @@
 //! Detects an installed Workspace CRD that is older than the operator, and reports it as a failure.
 //!
-//! The API server silently drops the status fields that its CRD lacks. Without the results of its rules, for example,
-//! every new plan would look outdated, and planning would repeat in a tight loop. So `status::write` compares the
-//! stored status with the one that it sent, and records a failure with the longest backoff if fields are missing.
+//! The API server silently drops the status fields that its CRD lacks. Without `status.plan.rules`, for example, every
+//! new plan would look outdated, and planning would repeat in a tight loop. So `status::write` compares the stored
+//! status with the one that it sent, and records a failure with the longest backoff if fields are missing.
 //!
-//! The condition `OutdatedCRD` marks that failure. A new field could not, because an older CRD would drop it too.
+//! The condition `OutdatedCRD` marks that failure. A new status field would be no use as the mark, because an older CRD
+//! would drop that field too.
 
 use ashlar_api::{FailureStatus, Reason, Workspace, WorkspaceStatus};
 use ashlar_controller_model::reporting::time::status_time_after;
@@ -42,7 +43,8 @@ pub(super) fn report(status: &mut WorkspaceStatus, now: Timestamp) {
     status.conditions = conditions.finish();
 }
 
-/// Removes the condition from a draft status whose failure has ended, or has been replaced by another.
+/// Removes the condition `OutdatedCRD` from `draft`, the status to be written, if its failure has ended or has been
+/// replaced by another.
 pub(crate) fn end_with_failure(draft: &mut WorkspaceStatus, workspace: &Workspace) {
     let stored = workspace
         .status
@@ -68,7 +70,8 @@ pub(crate) fn is_crd_outdated(status: &WorkspaceStatus) -> bool {
     is_marked || released_text::outdated_crd::matches(&failure.message)
 }
 
-/// Whether the CRD has dropped holds, so that the gate would forget its decisions.
+/// Whether the outdated CRD drops `status.holds`. A *hold* lists changes that need approval in any later plan, for
+/// example after a rejection. Without the holds, those changes could be applied automatically.
 pub(crate) fn drops_holds(status: &WorkspaceStatus, workspace: &Workspace) -> bool {
     let stored_version = workspace.status.as_ref().map_or(0, |stored| stored.holds_version);
     is_crd_outdated(status) && status.holds_version > 0 && stored_version == 0

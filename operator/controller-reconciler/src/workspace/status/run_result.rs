@@ -36,7 +36,8 @@ pub(crate) fn merge_result(
     schedule: Schedule,
     now: Timestamp,
 ) {
-    // The decision handles the result of finalizing. A failure of a background run must not replace another backoff.
+    // These results are handled elsewhere; for example, the `decide` step acts on that of `Finalize`. `StoreHolds` and
+    // `Replicate` run in the background, so their failures must not replace the backoff of a failed plan or apply.
     if matches!(
         run.kind,
         RunKind::Finalize | RunKind::StoreHolds | RunKind::Replicate
@@ -57,7 +58,8 @@ pub(crate) fn merge_result(
     if completes_request(result) {
         complete_request(status, run);
     }
-    // After a failure, the next plan must still select new versions.
+    // Handle a request to upgrade providers. The selected versions are cleared even if the plan has failed, so that the
+    // next plan still selects new ones.
     if run.annotations.provider_upgrade.is_some()
         && matches!(run.kind, RunKind::Plan(..))
         && completes_request(result)
@@ -89,11 +91,12 @@ pub(crate) fn merge_result(
     }
 }
 
-/// Updates `status.state`, unless that would hide a conflict or replace a newer state that another replica has reported.
+/// Records the state that the run has reported in `status.state`, unless it diverges from the known state, for example
+/// by being older. Recording it would then hide the conflict, or overwrite a newer report from another replica.
 fn merge_state_version(status: &mut WorkspaceStatus, result: &RunResult) {
     let Some(state) = &result.state else { return };
 
-    // The pending state edit is the exception, because a recovery can change the lineage.
+    // The result of the pending state edit is recorded even if it diverges, because a recovery can change the lineage.
     let is_pending_edit = status.plan.as_ref().is_some_and(|plan| {
         plan.standing == Standing::Pending
             && matches!(&result.outcome, Ok(Outcome::StateEdited { digest, .. }) if *digest == plan.digest)
@@ -122,7 +125,7 @@ inputs: run_inputs.or(current_inputs).unwrap_or_default(),
     status.continuation = None;
 }
 
-/// Marks the request to reconcile that the run has served as handled.
+/// Marks the `requestedAt` annotations that the run has served as handled.
 fn complete_request(status: &mut WorkspaceStatus, RunInfo { annotations, .. }: &RunInfo) {
     if annotations.requested_at.is_some() {
         status
@@ -184,8 +187,8 @@ impl Merge<'_> {
                     .take_if(|failure| Reason::parse(&failure.reason) != Some(Reason::Cancelled));
             }
             Outcome::Rechecked { drift, contents } => {
-                // A check that shares its providers with other Workspaces reports no contents. It repeats the latest
-                // plan, so its refresh is full if that plan's was.
+                // A drift check that used shared provider processes reports no `contents`. Such a check repeats the
+                // latest plan, so it has refreshed every object if that plan did.
                 let is_full = match contents {
                     Some(contents) => contents.is_exhaustive,
                     None => self.status.last_full_refresh_at.is_some(),
@@ -243,7 +246,7 @@ impl Merge<'_> {
                     .clone_from(&self.run.annotations.settled);
                 self.status.last_failure = None;
             }
-            // This fetch is outdated, and the other outcomes change nothing in the status.
+            // A fetch reaches this arm only if it is outdated. The other outcomes change nothing in the status.
             Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::ReplicaChecked | Outcome::Finalized => {
             }
         }
@@ -251,8 +254,9 @@ impl Merge<'_> {
 
     fn fetched(&mut self, source: &SourceStatus) {
         let commit = attribution::commit_after_fetch(self.status.source.as_ref(), source);
-        // A fetch does not load an unchanged revision again, so its result lacks the destroy settings. Keep the known
-        // ones in that case. An equal MAC shows that the fetch is unchanged.
+        // The destroy settings are hashes of arguments such as `prevent_destroy`. A fetch does not load an unchanged
+        // revision again, so its result lacks them, and the known ones are retained. An equal `seal`, the MAC of the
+        // source status, shows that the source is unchanged.
         let destroy_settings = match self.status.source.take() {
             Some(known) if known.seal == source.seal && source.destroy_settings.is_empty() => {
                 known.destroy_settings
@@ -277,7 +281,10 @@ impl Merge<'_> {
         self.note_synced();
     }
 
-    /// Updates `status.syncedInputs`. Changes after an Operation, invocation or deferral must not look like drift.
+    /// Updates `status.syncedInputs`, the digest of the inputs with which the infrastructure was last up to date.
+    ///
+    /// Later changes with the same inputs count as drift. After an Operation, or a plan that invokes actions or defers
+    /// changes, further changes are expected. The field then gets a value that differs from the next plan's inputs.
     fn note_synced(&mut self) {
         attribution::note_applied(self.status, self.run.generation);
 
@@ -293,7 +300,8 @@ impl Merge<'_> {
         }
     }
 
-    /// Clears only a failure with this run's inputs, so that a failed regular plan or apply keeps its backoff.
+    /// Clears the last failure only if it had this run's inputs. For example, a successful Operation must not end the
+    /// backoff of a failed regular plan or apply.
     fn clear_own_failure(&mut self) {
         let inputs = self.run.inputs_digest.as_deref().unwrap_or_default();
         self.status
@@ -345,7 +353,8 @@ impl Merge<'_> {
         self.status.last_full_refresh_at = is_full.then(|| status_time(self.now));
     }
 
-    /// Schedules the next drift check. Neither a plan with a minimal refresh nor its apply postpones the check.
+    /// Schedules the next drift check. A plan with a *minimal refresh* reads only some objects, so neither that plan
+    /// nor its apply postpones the check.
     fn schedule_check(&mut self) {
         if self.status.plan.as_ref().is_some_and(|plan| plan.minimal_refresh) {
             self.status.next_run_at.get_or_insert(status_time(self.now));
@@ -356,8 +365,8 @@ impl Merge<'_> {
 
     /// The time of the next periodic plan.
     ///
-    /// Deferred changes are planned immediately after an apply, but only while that makes progress. A configuration
-    /// that uses `timestamp()` would otherwise be applied in a loop.
+    /// After an apply, deferred changes are planned immediately, unless the previous plan deferred the same changes.
+    /// Without that exception, a configuration that uses `timestamp()` would be applied in a loop.
     fn next_plan(&self) -> Time {
         let interval = self.schedule.until_check(self.now);
         let Some(deferring) = self.status.plan.as_ref().filter(|plan| !plan.deferred.is_empty()) else {
@@ -394,7 +403,8 @@ impl Merge<'_> {
             return MAX_BACKOFF;
         }
 
-        // The state that an Operation copies is locked or has changed. That is normal, and a user is waiting for the Operation.
+        // These reasons mean that the external state which an Operation copies is locked or has changed. That is
+        // normal, and a user is waiting for the Operation, so the backoff starts at one second.
         let is_operation = self.run.kind == RunKind::Apply(PlanKind::Operation);
         if is_operation && matches!(reason, Reason::BackendLocked | Reason::PlanFailed) {
             let fast = Schedule {

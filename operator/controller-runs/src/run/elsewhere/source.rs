@@ -1,4 +1,8 @@
 //! Finds a state file or a backend block in the root module.
+//!
+//! Either suggests that the resources are already recorded in another state, so that a Workspace with an empty state
+//! would create them again. The functions return the explanation for the user. `slot` is the location of the
+//! Workspace's own state in the cluster.
 
 use ashlar_api::BackendSettings;
 use ashlar_config::{Module, read_root};
@@ -74,7 +78,8 @@ fn backend_in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<S
     ))
 }
 
-/// Describes a backend that only the spec declares. No state was found in it, which a mistyped argument could explain.
+/// Describes a backend that only the spec declares, and in which no state was found. A state may exist nevertheless,
+/// because an argument of the backend could be mistyped.
 pub(super) fn in_spec(settings: &BackendSettings) -> Option<String> {
     Some(format!(
         "spec.state.backend.type declares the backend {:?}, in which no state was found. Check spec.state.backend and \
@@ -93,11 +98,11 @@ fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
     let text = |name: &str| Some(evaluate_constant(&argument(name)?.expr).0.as_str()?.to_string());
 
     let names_cluster = CLUSTER_ARGUMENTS.into_iter().any(|name| argument(name).is_some());
-    let named = match argument("namespace") {
+    let backend_namespace = match argument("namespace") {
         Some(_) => text("namespace")?,
         None => "default".to_owned(),
     };
-    if root.cloud.is_some() || names_cluster || named != namespace {
+    if root.cloud.is_some() || names_cluster || backend_namespace != namespace {
         return None;
     }
     text("secret_suffix")

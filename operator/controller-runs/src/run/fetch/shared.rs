@@ -1,7 +1,8 @@
 //! Shares lookups and downloads among the Workspaces with the same URL, reference and credentials.
 //!
-//! A *lookup* asks a server for the revision of a branch or tag. It counts only if it began after the request's `not_before`,
-//! the time at which the process read the event that needs the lookup.
+//! A *lookup* asks a server for the revision of a branch or tag. A request *joins* the lookup or download of another
+//! request by using its result. It may join only a lookup that began after its own `not_before`, the time at which the
+//! process read the event that caused the request. An earlier lookup could miss the new commit.
 
 use std::{ops::Deref, sync::Arc, time::Duration};
 
@@ -20,7 +21,8 @@ use super::{
 };
 
 const MAX_RESULTS: usize = 1024;
-/// A fetch that has waited in the queue must not use a lookup from the start of that wait.
+/// The maximum age of a lookup that a request joins. After a long wait in the queue, `not_before` alone would allow an
+/// outdated one.
 const MAX_AGE: Duration = Duration::from_secs(60);
 
 /// A [`Fetcher`] with the results that the runs of one process share. It is cheap to clone.
@@ -32,12 +34,14 @@ pub struct SharedFetcher {
 
 type Downloads<K, T, E> = Flights<K, Downloaded<T>, E, MAX_RESULTS>;
 
-/// Identifies a download in the cache. A stored [`Content`] would prevent its eviction.
+/// Identifies a download in the cache. It does not hold the [`Content`], because that would prevent the cache from
+/// evicting the download.
 #[derive(Clone)]
 struct Downloaded<T> {
     digest: String,
     revision: String,
-    /// What the cache does not store: a commit's metadata, or a module's pin.
+    /// The data that the cache does not store: a commit's metadata, or a module's *pin* (its resolved version and
+    /// digest).
     details: T,
 }
 
@@ -104,8 +108,9 @@ impl SharedFetcher {
         download: impl Future<Output = Result<Content, FetchError>>,
     ) -> Result<Content, FetchError> {
         let accept = match location {
-            // Only the download checks the access to submodules.
+            // The lookup has not checked the access to submodules, so only a recent download may be joined.
             SourceLocation::Git { submodules: true, .. } => Accept::BegunAfter(not_before(request)),
+            // A fetch that a user has requested does not wait for an earlier download, which may hang.
             _ if request.is_requested => Accept::SucceededOrBegunAfter(not_before(request)),
             _ => Accept::Immutable(not_before(request)),
         };
@@ -121,8 +126,8 @@ impl SharedFetcher {
         Ok(content.with_commit(commit))
     }
 
-    /// Runs or joins the download of a module. `pins` has the pins that the call can use, and only calls with the same
-    /// pins and credentials share a download.
+    /// Runs or joins the download of a module. `pins` has the recorded versions that the module call can use. Only
+    /// calls with the same pins and credentials share a download.
     pub(super) async fn share_module(
         &self,
         request: &FetchRequest,

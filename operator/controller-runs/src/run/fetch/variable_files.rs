@@ -1,4 +1,6 @@
 //! Reads `spec.variableFiles` from a source on disk, and finds the variable files that a spec could list.
+//!
+//! In this file, `top` is the source's top directory on disk, and `root` is the path of the root module within it.
 
 use std::{
     collections::{BTreeSet, VecDeque},
@@ -19,7 +21,7 @@ use super::error::{FetchError, MAX_BUNDLE_BYTES};
 const MAX_SEARCHED_DIRECTORIES: usize = 5000;
 const MAX_SUGGESTIONS: usize = 8;
 
-/// Reads the files `names` for the root module `root` of the source in `top`.
+/// Reads the variable files `names`, whose paths are relative to the root module.
 pub fn read(top: &Path, root: &str, names: &[String]) -> Result<Files, FetchError> {
     let mut files = Files::new();
     let mut total_bytes = 0;
@@ -62,7 +64,10 @@ pub fn find(top: &Path, root: &str) -> BTreeSet<String> {
     found
 }
 
-/// Adds the variable files among `paths` that are not `listed` to the first error about a missing variable, nearest first.
+/// Appends a list of unused variable files to the first error about a missing variable.
+///
+/// `paths` returns the candidates, and `listed` is `spec.variableFiles`. The files nearest to the root module come
+/// first.
 pub fn suggest(diags: &mut Diags, root: &str, listed: &[String], paths: impl FnOnce() -> BTreeSet<String>) {
     let Some(diag) = diags
         .since(0)

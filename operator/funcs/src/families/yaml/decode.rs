@@ -4,8 +4,9 @@
 //! This implements `yamldecode`. An *anchor*, `&a`, names a value, and an *alias*, `*a`, repeats it. A *merge key*,
 //! `<<: *a`, copies the entries of a mapping into the enclosing one.
 //!
-//! An alias shares its anchor's memory, but the value's type and later copies do not. The expanded size is therefore
-//! limited, as is the nesting depth.
+//! An alias uses no memory of its own, so a short document can describe a huge value. The type of that value, and later
+//! copies of it, do need memory for every repetition. The size after expanding aliases is therefore limited, as is the
+//! nesting depth.
 
 use std::{borrow::Cow, collections::HashMap, sync::Arc};
 
@@ -134,7 +135,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Applies the limits to new nodes that extend `depth` levels below the current position.
+    /// Counts `nodes` new nodes, which extend `depth` levels below the current position. Fails if that exceeds a limit.
     fn count(&mut self, nodes: usize, depth: usize) -> Result<(), &'static str> {
         self.nodes += nodes;
         if self.open.len() + depth > MAX_DEPTH {

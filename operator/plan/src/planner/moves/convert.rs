@@ -56,10 +56,11 @@ impl<'a> LastProcess<'a> {
     }
 }
 
-/// Converts the objects that one statement moves. `routes` are their old and new addresses, and `span` is the block.
+/// Converts the objects that one `moved` block moves. `routes` are their old and new addresses, and `span` is the
+/// source range of the block.
 ///
-/// Returns the converted objects by new address, and the errors for those that failed. `destination` is started only
-/// if there is a request to send.
+/// Returns the converted objects by new address, and the errors for the objects that failed. `destination`, the
+/// provider of the new addresses, is started only if there is a request to send.
 pub(super) async fn convert_objects(
     routes: &[(ResourceInstance, ResourceInstance)],
     destination: &Provider,

@@ -36,6 +36,7 @@ pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
             instances: Vec::new(),
         });
         declaration.worst_status = declaration.worst_status.worse(check.status);
+        // A vacant entry stands for a declaration without checked instances, such as a resource with `count = 0`.
         if !check.vacant {
             declaration.instances.push(instance(object, check));
         }

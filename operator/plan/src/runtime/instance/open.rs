@@ -1,5 +1,5 @@
-//! Opens one instance of an ephemeral resource. A failed condition is an error in every mode, because every mode uses
-//! the result.
+//! Opens one instance of an ephemeral resource. A failed precondition or postcondition is an error in every planning
+//! mode, even a refresh-only or destroy plan, because every mode uses the resource's value.
 //!
 //! Behavior reference: Terraform `internal/terraform/node_resource_ephemeral.go`.
 

@@ -28,7 +28,8 @@ use crate::{
 const REJECTED_DEFECTS: &[ObjectDefect] =
     &[ObjectDefect::Null, ObjectDefect::Unknown, ObjectDefect::WriteOnly];
 
-/// A JSON document of a stored object. Each has its own schema version.
+/// One of the two JSON documents of a stored object: its attributes or its resource identity. Each has its own schema
+/// version.
 #[derive(Clone, Copy)]
 enum Document<'s> {
     Attributes,
@@ -83,6 +84,7 @@ pub async fn read_stored(
             Document::Attributes => ("schema", schema.version),
             Document::Identity(schema) => ("identity", schema.version),
         };
+        // The flat format is that of Terraform 0.11. Its keys do not match the schema, so `declared_only` is skipped.
         let is_flat = object.is_flat && matches!(document, Document::Attributes);
         let json = match (version.cmp(&current), document) {
             (Ordering::Less, _) => Cow::Borrowed(json),
@@ -173,7 +175,7 @@ pub fn to_object(decoded: &DecodedObject, schema: &Schema) -> Result<Arc<Object>
     }))
 }
 
-/// Returns the JSON without the attributes that `ty` does not declare. If it declares all, the bytes are unchanged.
+/// Removes the attributes that `ty` does not declare from the JSON. If there are none, the bytes are unchanged.
 fn declared_only<'a>(bytes: &'a [u8], ty: &Type) -> Cow<'a, [u8]> {
     if is_declared(bytes, ty) {
         return Cow::Borrowed(bytes);

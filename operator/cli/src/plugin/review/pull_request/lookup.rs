@@ -23,8 +23,9 @@ const MISSING_TIMEOUT: Duration = Duration::from_secs(10);
 /// The longest wait for a Repository's next poll. A wrong number is reported only after this wait, so it must be limited.
 const MAX_POLL_WAIT: Duration = Duration::from_secs(300);
 
-/// Returns the pull request when the selected previews have finished, or at the timeout. The Workspaces are the named ones
-/// or, without names, the affected ones.
+/// Waits until the previews of the selected Workspaces have finished or `timeout` has passed, and returns the previews
+/// and those Workspaces. `names` selects the Workspaces. If it is empty, all that the pull request affects are
+/// selected.
 pub(in crate::plugin) async fn find(
     client: &Client,
     names: &[String],
