@@ -84,8 +84,9 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 32))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["host".into()]))]
     pub module_credentials: Vec<ModuleCredential>,
-    /// Value of `terraform.workspace`, which also selects the state. It can have letters, digits and `-_.~$&+=:@`. If it is not a
-    /// lowercase DNS name of at most 63 characters, the state Secret's name has a form with a hash. Defaults to `default`. Immutable.
+    /// Value of `terraform.workspace`, which also selects the state. It can have letters, digits and `-_.~$&+=:@`. If
+    /// it is not a lowercase DNS name of at most 63 characters, the state Secret's name includes a hash of it. Defaults
+    /// to `default`. Immutable.
     #[serde(default = "default_workspace")]
     #[schemars(
         length(min = 1, max = 255),
@@ -175,8 +176,9 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 32))]
     #[x_kube(merge_strategy = ListMerge::Atomic)]
     pub depends_on: Vec<Dependency>,
-    /// Delay before a failed run is retried. It doubles with each consecutive failure, up to one hour; a longer delay
-    /// stays constant. The units are `ms`, `s`, `m` and `h`, and the range is `1s` to `8760h`. Defaults to `1m`.
+    /// Delay before a failed run is retried. It doubles with each consecutive failure, up to one hour. A value above
+    /// one hour does not double. The units are `ms`, `s`, `m` and `h`, and the range is `1s` to `8760h`. Defaults to
+    /// `1m`.
     #[serde(default = "default_retry_interval")]
     #[schemars(length(max = 32))]
     #[x_kube(validation = rules::duration("1s"))]
@@ -190,8 +192,8 @@ pub struct WorkspaceSpec {
     #[x_kube(validation = rules::duration("10s"))]
     pub timeout: String,
     /// If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run
-    /// in progress continues, and Operations are still carried out. A sync cannot end a suspension that the plugin, the
-    /// console or an Argo CD action has set. Defaults to false.
+    /// in progress continues, and Operations are still carried out. A GitOps tool's sync cannot end a suspension that
+    /// the plugin, the console or an Argo CD action has set. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub suspend: bool,
     /// Effect of deleting the Workspace. `Retain` (the default) leaves the resources and the state Secret in place.
@@ -217,7 +219,8 @@ pub struct WorkspaceSpec {
     pub history: Option<HistoryLimits>,
 }
 
-/// Ends the deletion of the Workspace with this UID without a destroy, and keeps its state and outputs for the next Workspace.
+/// The annotation that requests a *handover*: the Workspace is deleted without a destroy, and its state and outputs
+/// remain for the next Workspace. Its value must be the Workspace's UID.
 pub const HANDOVER: &str = "ashlar.dev/handover";
 
 impl Workspace {
@@ -348,7 +351,8 @@ pub struct ProviderSettings {
     pub sidecars: Option<Vec<String>>,
     /// Whether `KUBE_CONFIG_PATH` names a kubeconfig for this cluster and `spec.serviceAccountName`, for the
     /// `kubernetes` and `helm` providers. Defaults to true if there is a ServiceAccount and `spec.env` has no `KUBE_`
-    /// variable. Unless it is set to true, a provider block that names a host or a kubeconfig does not receive it.
+    /// variable. A provider block that names a host or a kubeconfig receives the variable only if this field is
+    /// explicitly true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kubeconfig: Option<bool>,
     /// ProviderConfigs and ClusterProviderConfigs whose environment and files the providers receive, at most one per
@@ -450,13 +454,13 @@ pub struct StateSettings {
     /// stored unencrypted, and an encrypted state is an error.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub encryption: Option<StateEncryption>,
-    /// Gives access to the state in the root module's `backend` block; `{}` suffices for a complete block. Until the Secret
-    /// has a state, `PlanOnly` plans against that state without locking or writing it, and other modes wait for
-    /// `kubectl ashlar cutover`.
+    /// Gives access to the state in the root module's `backend` block; `{}` suffices for a complete block. Until the
+    /// state Secret has a state, `PlanOnly` plans against the backend's state without locking or writing it, and other
+    /// modes wait for `kubectl ashlar cutover`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backend: Option<BackendSettings>,
     /// Writes each saved state to object storage in Terraform's format, except in `PlanOnly` mode. `{}` selects the location
-    /// of the module's backend. Another writer's state or lock there holds applies.
+    /// of the module's backend. Applies wait while that location has another writer's state or lock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replica: Option<ReplicaSettings>,
 }
@@ -475,8 +479,8 @@ pub struct PlanSettings {
     #[serde(default = "default_refresh")]
     pub refresh: bool,
     /// If true, the plan for an edit, a commit or a pull request reads only the objects that it changes or deletes, and
-    /// those that they refer to. If one is missing or has drifted, it reads all objects, as periodic checks and all other
-    /// plans do. Requires `refresh` and drift detection. Defaults to false.
+    /// those that they refer to. If one of them is missing or has drifted, the plan reads all objects. Drift checks and
+    /// other plans always read all objects. Requires `refresh` and drift detection. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub minimal_refresh: bool,
     /// Addresses of resource instances to replace, like `-replace`. Used in the modes `Manage` and `PlanOnly`. Each

@@ -1,4 +1,5 @@
-//! The monotonic time. It has its own type, so that it cannot be compared with the system's or passed to Tokio's timers.
+//! The monotonic time. Tests can advance it, so it can differ from the system's monotonic time. It has its own type, so
+//! that it cannot be compared with a system `Instant` or passed to Tokio's timers.
 
 use std::ops::{Add, AddAssign, Sub};
 use std::time::Duration;

@@ -72,8 +72,9 @@ pub trait RemoteStateReader: Send + Sync {
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String>;
 
-    /// Like [`Self::outputs`], for a state in object storage. The default implementation supports only `s3`, through
-    /// [`Self::outputs`].
+    /// Like [`Self::outputs`], for a state in object storage. The default implementation passes an `s3` backend to
+    /// [`Self::outputs`]. It rejects other backends, and OpenTofu's partial web identity, which
+    /// `RemoteStateLocation` cannot represent.
     async fn object_outputs(
         &self,
         backend: &ObjectBackend,

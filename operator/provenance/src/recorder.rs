@@ -1,4 +1,6 @@
 //! Collects the evaluated arguments of a plan, and analyzes its last walk.
+//!
+//! A *walk* is one pass of the planner over the graph of blocks. A plan can need several, and is built from the last.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -16,7 +18,7 @@ use crate::{
 /// What the apply of a plan depends on.
 #[derive(Clone, Default)]
 pub struct Provenance {
-    /// A keyed hash of the values that the apply uses again, other than the arguments of providers.
+    /// A keyed hash of the values that the apply evaluates again, other than the arguments of providers.
     pub fingerprint: String,
     /// A keyed hash of the arguments of each instance that is created, updated or read during the apply.
     pub arguments: BTreeMap<ResourceInstance, String>,
@@ -51,7 +53,8 @@ impl<'k> Recorder<'k> {
         self.arguments.lock().insert(address.clone(), arguments);
     }
 
-    /// Implements [`ashlar_plan::Hooks::walk_finished`]. `blocks` has the arguments of all providers and reads.
+    /// Implements [`ashlar_plan::Hooks::walk_finished`]. `blocks` has the arguments of all providers, data sources and
+    /// ephemeral resources.
     pub fn walk_finished(&self, walk: &FinishedWalk<'_, '_>, blocks: &BlockArguments) {
         let arguments = std::mem::take(&mut *self.arguments.lock());
         let origins = Origins::find(walk.tree, blocks);

@@ -100,7 +100,8 @@ impl Client {
             .and_modify(|entry| entry.is_waiting = is_waiting);
     }
 
-    /// Exempts the connection from the limits, and closes its receiver without a value.
+    /// Exempts the connection from the limits, for example while a response is streamed. The receiver from `admit` then
+    /// closes without a value.
     pub(crate) fn release(&self) {
         self.clients.entries.lock().remove(&self.id);
     }

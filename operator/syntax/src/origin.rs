@@ -13,7 +13,8 @@ pub(crate) struct Origin<'t> {
     start: u32,
     /// The escape sequences that were decoded in the text, in order.
     escapes: &'t [Escape],
-    /// The parsed text, if every position in it is reported one character too early. See [`Self::counted_from_quote`].
+    /// The parsed text, which is needed to move each position back by one character. Only
+    /// [`Self::counted_from_quote`] sets it.
     shifted_text: Option<&'t str>,
 }
 
@@ -33,7 +34,8 @@ impl<'t> Origin<'t> {
         }
     }
 
-    /// Counts positions from the opening quote, as HCL does for a reference or type in a JSON string.
+    /// Counts positions from the opening quote, so that each is reported one character too early. This matches the
+    /// positions that HCL reports for a reference or type in a JSON string.
     pub(crate) fn counted_from_quote(self, text: &'t str) -> Self {
         Self {
             shifted_text: Some(text),
@@ -43,16 +45,17 @@ impl<'t> Origin<'t> {
 
     fn file_offset(&self, mut offset: u32) -> u32 {
         if let Some(text) = self.shifted_text {
-            let before = text
+            let previous_char = text
                 .get(..offset as usize)
                 .and_then(|before| before.char_indices().next_back());
-            match before {
-                Some((before, _)) => offset = u32::try_from(before).unwrap_or(offset),
+            match previous_char {
+                Some((index, _)) => offset = u32::try_from(index).unwrap_or(offset),
                 None => return self.start.saturating_sub(1),
             }
         }
 
-        // Each escape is longer in the file than in the text. `shift` is the total difference up to its end.
+        // Each escape is longer in the file than in the text. An escape's `shift` is the sum of those differences
+        // for it and all earlier escapes.
         let preceding = self.escapes.partition_point(|escape| escape.end <= offset);
         let last = preceding.checked_sub(1).and_then(|last| self.escapes.get(last));
         offset

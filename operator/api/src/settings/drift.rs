@@ -10,8 +10,8 @@ use crate::rules;
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct DriftDetection {
     /// `Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also
-    /// plans, but stays ready and applies a plan that only corrects drift only if a user approves it. `Disabled` creates
-    /// no periodic plans.
+    /// plans, but a plan that only corrects drift always needs a user's approval, and the Workspace stays ready.
+    /// `Disabled` creates no periodic plans.
     #[serde(default)]
     pub mode: DriftMode,
     /// Drift that is not reported, and that a drift correction leaves alone.
@@ -51,7 +51,7 @@ pub struct DriftIgnore {
     pub preserve: bool,
 }
 
-/// Changes made outside Ashlar that a plan would revert, or in `Observe` mode record.
+/// Changes made outside Ashlar that a plan would revert. In `Observe` mode, the plan would record them instead.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct DriftStatus {
@@ -64,7 +64,8 @@ pub struct DriftStatus {
     /// True if the plan does nothing but revert the drift, and update what depends on it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub explains_plan: bool,
-    /// True if the plan also has a change that a user made or requested, as opposed to one from a data source.
+    /// True if the plan also has a change that a user made or requested. A change caused by a data source does not
+    /// count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub accompanies_edit: bool,
     /// True if the plan reverts drift that `spec.driftDetection.ignore` selects.

@@ -53,9 +53,10 @@ impl ApplyContext<'_> {
         step_result(diags)
     }
 
-    /// Stores a root output, or removes it if it is null. An unchanged output does not cause a save.
+    /// Stores a root output, or removes it if it is null or unknown. An unchanged output does not cause a save.
     ///
-    /// A refresh-only apply always stores an output that is not null, even if it is unknown.
+    /// A refresh-only apply differs in two ways: it stores an unknown output as null instead of removing it, and it
+    /// writes an output even if the value is unchanged.
     fn store_output(&self, name: &Arc<str>, mut output: OutputState) {
         let is_refreshed = self.plan.options.mode == Mode::RefreshOnly && !output.value.is_null();
         // Values from missing or untargeted objects are still unknown, and are stored as null.

@@ -1,4 +1,4 @@
-//! Reads the output of a plan's checks, with the permission that its diff needs.
+//! Reads the output of a plan's checks. The user needs the same permission as for reading the plan's diff.
 
 use ashlar_api::{CheckPhase, CheckResult, RunCheck, RunReport, RunSpec};
 use ashlar_client::checks;

@@ -1,6 +1,7 @@
 //! Receives the webhooks of Git hosts. An event is only a hint: it causes a poll or a fetch, and nothing in it is trusted.
 //!
-//! Any replica can receive a webhook. It wakes the Repository's task, which may run elsewhere, through the Repository's status.
+//! Any replica can receive a webhook, but the Repository's task may run in another replica. The receiver therefore
+//! wakes the task by writing the Repository's `status.lastEventAt`.
 
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
@@ -39,11 +40,12 @@ pub const MAX_BODY_BYTES: usize = 2 << 20;
 /// How many webhooks are processed concurrently. This limits the API requests that unauthenticated clients can cause. A
 /// request counts only once its body has arrived.
 const MAX_REQUESTS: usize = 32;
-/// How long a request waits for one of the [`MAX_REQUESTS`] permits. It holds one of the listener's connections
-/// meanwhile, so it must give up if the other requests are stuck on the API server.
+/// How long a request waits for one of the [`MAX_REQUESTS`] permits. A waiting request occupies one of the listener's
+/// connections, so it must give up if the requests that hold the permits are stuck on the API server.
 const MAX_WAIT: Duration = Duration::from_secs(2);
 /// The events of a burst are merged into one update per interval.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
+/// With more pending pushes than this, a Repository's hint assumes that any reference was pushed.
 const MAX_PUSHES: usize = 1000;
 const MAX_NAME_BYTES: usize = 253;
 const SECRET_KEY: &str = "token";
@@ -182,7 +184,7 @@ impl Receiver {
         let is_idle = matches!(entry, Entry::Vacant(_));
         let hint = entry.or_default();
 
-        // The first event is recorded whatever its type, which shows that the webhook works.
+        // The first event sets `status.lastEventAt` whatever its type, so that a user can see that the webhook works.
         let status = repository.status.as_ref();
         let is_first_event = status.is_none_or(|status| status.last_event_at.is_none());
         hint.needs_poll |= event.needs_poll || is_first_event;

@@ -1,5 +1,8 @@
 //! Copies what is known about an object, such as its held changes and its known drift, to its new address after a move.
 //!
+//! A change is *held* if it needs approval in any later plan. A *pattern* ends in `*`, and matches every address with
+//! that prefix.
+//!
 //! The old address keeps its entry, because the plan that has the move may never be applied.
 
 use std::collections::BTreeMap;
@@ -109,8 +112,8 @@ pub fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
             }
         }
 
-        // The loop above misses an old address that only a pattern includes, such as `a.*` for a move from `a.x` to
-        // `b.x`. Add a pattern for the new address, unless that is included already.
+        // The loop above misses an old address that the set includes only through a pattern. For example, the set has
+        // `a.*`, and the move is from `a.x` to `b.x`. Add the pattern `b.x*`, unless the set already includes `b.x`.
         for (action, addresses) in &earlier {
             let is_matched = includes(action, &moved.from) && !addresses.contains(&moved.from);
             if is_matched && !includes(action, &moved.to) {

@@ -21,7 +21,7 @@ const MAX_ONE_TIME_ADDRESSES: usize = 64;
 /// The size limit of `status.dependencies`.
 pub const MAX_DEPENDENCIES: usize = 500;
 
-/// The size limit of `status.requesters`. A full list means that an author is unknown.
+/// The size limit of `status.requesters`. A full list may have omitted a user, so the authors count as unknown.
 pub const MAX_REQUESTERS: usize = 32;
 
 /// Adds a user to `status.requesters`, unless the list is full or has the user.
@@ -32,7 +32,7 @@ pub fn add_requester(requesters: &mut Vec<String>, requester: &str) {
 }
 
 /// Identifies a version of a state by its lineage, serial and resource count. It needs no key, so it stays valid in a
-/// restored cluster. A stored format.
+/// restored cluster. The result is stored, so its format must not change.
 pub fn version(stored: &Recovered) -> String {
     let identity = state_identity(stored);
     format!(
@@ -41,7 +41,8 @@ pub fn version(stored: &Recovered) -> String {
     )
 }
 
-/// A stored format. Each field before `origin` copies the status field of the same name.
+/// The record of one state. It is stored as JSON, which later releases must be able to read. Each field before `origin`
+/// copies the status field of the same name.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct StateRecord {
@@ -50,7 +51,8 @@ pub struct StateRecord {
     invoked: Vec<String>,
     pub providers: Vec<ProviderVersion>,
     pub last_handled_provider_upgrade: Option<String>,
-    /// The module pins. Anyone who can write Secrets can change them, so they must not select content from a shared cache.
+    /// The pinned revisions of child modules. Anyone who can write Secrets can forge a pin, so a pin must not select
+    /// content from a cache that tenants share.
     pub modules: Vec<ModulePin>,
     pub last_handled_upgrade: Option<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -62,24 +64,26 @@ pub struct StateRecord {
     /// Identifies the settings with which the objects were created; see [`super::origin`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
-    /// The namespaces that `spec.outputs.shareWith` lists or has listed. They may have dependents.
+    /// The namespaces that `spec.outputs.shareWith` lists or has listed. Their Workspaces may depend on this one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub shared_with: Vec<String>,
     /// The users whose Operations have edited the state since the last apply or plan without changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requesters: Vec<String>,
-    /// The [`version`] of the state when its last Workspace was deleted. The next apply or plan without changes removes it.
+    /// The [`version`] of the state when its last Workspace was deleted. With it, the next Workspace detects edits made
+    /// in between. The next apply, or the next plan without changes, clears this field.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub released: Option<String>,
-    /// Whether a user handed the state over when its Workspace was deleted, so that its resources still use its
-    /// dependencies. It is removed together with `released`.
+    /// Whether a user handed the state over when its Workspace was deleted. The resources then still exist, and still
+    /// use that Workspace's dependencies. This field is cleared together with `released`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub handed_over: bool,
     /// Who had suspended the deleted Workspace and why, if a GitOps tool tracked it. The next Workspace of the state
-    /// inherits the suspension. It is removed together with `released`.
+    /// inherits the suspension. This field is cleared together with `released`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub suspension: Option<String>,
-    /// Runs read and update the stored baseline themselves, so this field is empty in a request.
+    /// Facts from the last apply or empty plan, with which later plans explain their changes. Runs read and update them
+    /// in the stored record, so this field is empty in a run's request.
     #[serde(skip_serializing_if = "Baseline::is_empty")]
     pub baseline: Baseline,
 }

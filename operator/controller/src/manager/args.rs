@@ -358,7 +358,7 @@ impl OperatorArgs {
             .map(|seconds| Duration::from_secs(seconds.into()))
     }
 
-    /// The watched namespaces, or `None` for all.
+    /// The watched namespaces. A single `None` entry means all namespaces.
     pub(crate) fn scopes(&self) -> Vec<Option<String>> {
         let mut scopes: Vec<_> = self.namespaces.iter().cloned().map(Some).collect();
         scopes.sort();

@@ -1,7 +1,8 @@
 //! Tries the installation methods in order, and verifies and caches the package that it finds.
 //!
-//! The available versions are the union over all methods that serve a provider. The first method that has a version
-//! supplies its package.
+//! A *method* is a source of providers, such as a mirror or a registry, as in Terraform's `provider_installation`
+//! block. The available versions are the union over all methods that serve a provider. The first method that has a
+//! version supplies its package.
 //!
 //! | Module | Contents |
 //! |---|---|
@@ -72,7 +73,7 @@ pub struct Installer {
     public_registry: PublicRegistry,
     /// The cache of another installer, which is asked before any method is used directly.
     upstream: Option<Arc<Upstream>>,
-    /// The tenant whose download turns this clone uses.
+    /// The tenant against whose limit of concurrent downloads this clone counts.
     tenant: Option<Arc<str>>,
 }
 
@@ -178,8 +179,8 @@ impl Installer {
         self.configure(|inner| inner.requires_signatures = required)
     }
 
-    /// Names the tenant for which this clone installs. A tenant has at most two concurrent downloads, so that others can
-    /// download while those hang.
+    /// Names the tenant for which this clone installs. A tenant has at most two concurrent downloads, so that its
+    /// hanging downloads cannot block other tenants.
     #[must_use]
     pub fn with_tenant(mut self, tenant: &str) -> Self {
         self.tenant = Some(tenant.into());

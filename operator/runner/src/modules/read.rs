@@ -61,7 +61,8 @@ pub(crate) fn read_matching(
     Ok(files)
 }
 
-/// Rejects a module that has no `files` only because of the dialect. As an empty module, it would destroy its resources.
+/// Rejects a module whose `files` are empty because it has only `.tofu` files, which the Terraform dialect ignores.
+/// Otherwise, it would load as an empty module, and the plan would destroy its resources.
 pub(super) fn check_dialect(
     directory: &Path,
     files: &Files,

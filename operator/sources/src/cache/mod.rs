@@ -39,15 +39,16 @@ pub struct Content {
     pub revision: String,
     /// See [`Self::commit()`].
     pub(crate) commit: Option<Arc<CommitMetadata>>,
-    /// The links and omitted entries that unpacking replaced. Empty if the content was found by its digest, which does not
-    /// cover them.
+    /// The symbolic links that unpacking replaced, and the entries that it omitted. The digest does not identify them,
+    /// so this is empty if the content was looked up by its digest.
     pub(crate) substitutions: Arc<Substitutions>,
     /// Holds the lock that prevents eviction.
     _in_use: Arc<File>,
 }
 
 impl Content {
-    /// The commit of a git download. `None` if the content was found by its digest or an earlier version cached it.
+    /// The commit of a git download. `None` if the content was looked up by its digest, or if an earlier release of
+    /// Ashlar cached it.
     pub fn commit(&self) -> Option<&Arc<CommitMetadata>> {
         self.commit.as_ref()
     }
@@ -158,6 +159,7 @@ impl Cache {
             renamed => renamed?,
         }
 
+        // Eviction reads the entry's size from the marker.
         marker.set_len(0)?;
         marker.write_all(size.to_string().as_bytes())?;
         Ok(marker)

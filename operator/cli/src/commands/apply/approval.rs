@@ -39,7 +39,8 @@ pub(crate) fn require(args: &ApplyArgs, plan: &Plan, digest: &str, printer: &Pri
     }
 }
 
-/// The question of the approval prompt. Except for a refresh-only plan, it matches Terraform's, because scripts wait for it.
+/// The question of the approval prompt. Scripts wait for Terraform's wording, so only the question for a refresh-only
+/// plan differs from it.
 fn question(plan: &Plan) -> String {
     let (question, preposition) = match plan.options.mode {
         Mode::Normal => ("Do you want to perform these actions", "in"),

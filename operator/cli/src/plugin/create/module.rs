@@ -37,7 +37,8 @@ pub(super) struct RootModule {
     pub(super) required_variables: Vec<String>,
     /// Whether the module or a local child module uses `terraform.workspace`.
     pub(super) reads_workspace: bool,
-    /// The unmet version constraints of the module and its local child modules.
+    /// The `required_version` constraints that exclude every release that Ashlar implements, in the module and its
+    /// local child modules.
     pins: Vec<String>,
     files: Files,
     /// The keys of `spec.source.extraFiles`.
@@ -45,7 +46,8 @@ pub(super) struct RootModule {
 }
 
 impl RootModule {
-    /// `extra_files` are added to the tracked files, or replace them.
+    /// Reads the module from the tracked files and `extra_files`, which become `spec.source.extraFiles`. An extra file
+    /// replaces a tracked file of the same name.
     pub(super) fn read(
         checkout: &Checkout,
         extra_files: &BTreeMap<String, String>,
@@ -107,7 +109,7 @@ impl RootModule {
         }
     }
 
-    /// Describes a module in another repository, of which only the generated files are known.
+    /// Describes a module in another repository, whose files cannot be read. Only `extra_files` are known.
     pub(super) fn from_extra_files(
         extra_files: &BTreeMap<String, String>,
         dialect: Option<Dialect>,
@@ -116,8 +118,8 @@ impl RootModule {
         Ok(module)
     }
 
-    /// Parses the files. Without a `dialect`, it uses Terraform, unless the files are specific to OpenTofu or are
-    /// valid only there.
+    /// Parses the files. Without a `dialect`, it uses OpenTofu if a file's extension or the lock file indicates
+    /// OpenTofu, or if the files are valid only in that dialect. Otherwise, it uses Terraform.
     fn parse(
         files: Files,
         extra_files: &BTreeMap<String, String>,
@@ -182,7 +184,8 @@ impl RootModule {
         Ok((root, outline))
     }
 
-    /// The required variables that neither these files nor the automatic ones set.
+    /// The required variables that are set neither in the variable `files` nor in an *automatic* variable file, which
+    /// Terraform loads without `-var-file`.
     pub(super) fn unset_variables(
         &self,
         checkout: &Checkout,
@@ -258,8 +261,8 @@ fn read_backend(
     workspace: &str,
     sources: &mut Sources,
 ) -> Option<(String, Assignments)> {
-    // The block is read as OpenTofu whatever the module's dialect, because only that dialect retains the arguments'
-    // expressions. Their names are needed even if a value cannot be evaluated.
+    // The name of each argument is needed even if its value cannot be evaluated. Only the OpenTofu dialect retains
+    // unevaluated arguments, so the block is read as OpenTofu whatever the module's dialect.
     let (block, _) = BackendBlock::read(files, Dialect::OpenTofu, sources);
     let block = block?;
 

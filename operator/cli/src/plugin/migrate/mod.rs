@@ -32,8 +32,9 @@ use self::convert::{Migration, convert};
 use super::{generated::render, names};
 use crate::ui::Printer;
 
-/// The advice after a conversion. tofu-controller requires a dependency to be ready and, if it has the same source, to be at
-/// that source's revision. A suspended object therefore stops its dependents.
+/// The advice after a conversion. In tofu-controller, an object waits until its dependencies are ready. A dependency
+/// with the same source must also be at that source's current revision. A suspended object never reaches a new
+/// revision, so it stops its dependents.
 const NEXT_STEPS: &str = "The Terraform objects are unchanged. Suspend each one before you set its Workspace's \
     spec.mode to Manage, or both controllers will apply. Before you suspend one, remove it from the dependsOn of \
     the remaining Terraform objects: they stop if it is not ready, or at the next revision of a source that they \

@@ -1,4 +1,5 @@
-//! The fields of a `Terraform` object that a Workspace cannot take over, each with the reason and an alternative.
+//! The fields of tofu-controller's `Terraform` object that have no equivalent in a Workspace, each with the reason and
+//! an alternative.
 
 use serde_json::Value as Json;
 

@@ -53,7 +53,7 @@ pub(crate) async fn update(task: &Task, repository: &Repository, health: &Health
         return Ok(());
     }
 
-    // Any replica writes `lastEventAt`, so the patch omits it.
+    // The replica that receives a webhook writes `lastEventAt`. The patch omits it, so as not to undo such a write.
     let status = json!({
         "observedGeneration": after.observed_generation,
         "conditions": after.conditions,
@@ -81,7 +81,7 @@ async fn problem(task: &Task, repository: &Repository, health: &Health<'_>) -> O
     }
 
     let mut requests = health.memory.requests.values();
-    let of_request = requests.find_map(|tracked| {
+    let request_problem = requests.find_map(|tracked| {
         let rejection = tracked
             .host
             .failure
@@ -91,8 +91,8 @@ async fn problem(task: &Task, repository: &Repository, health: &Health<'_>) -> O
             .map(|failure| &failure.problem)
             .or(tracked.report.problem.as_ref())
     });
-    let of_host = health.connection.problem.as_ref();
-    if let Some(problem) = of_host.or(health.api_problem.as_ref()).or(of_request) {
+    let host_problem = health.connection.problem.as_ref();
+    if let Some(problem) = host_problem.or(health.api_problem.as_ref()).or(request_problem) {
         return Some(problem.clone());
     }
 
@@ -117,6 +117,7 @@ fn warnings(task: &Task, repository: &Repository, health: &Health<'_>) -> Vec<St
         );
     }
 
+    // A pull request lacks a preview if it waits for one of the `maxOpen` places, or if a limit leaves it untracked.
     let waiting = health.memory.open().filter(|tracked| awaits_place(tracked));
     let excess = health.connection.excess + waiting.count();
     if excess > 0 {

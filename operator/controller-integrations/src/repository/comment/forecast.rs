@@ -1,5 +1,7 @@
-//! The parts of a comment that say what the merge would do. A comment can be public, so they use no obstacle's message, which
-//! can quote errors, users and their comments.
+//! Renders the *forecast* in a pull request's comment: what each Workspace would do after the merge.
+//!
+//! An obstacle's message can quote errors, users and their comments. A pull request can be public, so the forecast
+//! shows only the obstacle's reason.
 
 use ashlar_api::{
     ChangeSet, Obstacle, ObstacleEffect, PreviewPhase, Reason, WorkspacePreview, approval_progress,
@@ -36,7 +38,7 @@ fn list(label: &str, changes: &ChangeSet) -> Option<String> {
     Some(format!("{label}: {list}."))
 }
 
-/// The table cell for one Workspace. It is empty if there is no plan and nothing is known to be in the way.
+/// The table cell for one Workspace. It is empty if the entry has neither a plan nor an obstacle.
 pub(super) fn effect(entry: &WorkspacePreview) -> String {
     let obstacles = &entry.obstacles;
     let first_reason = |effect| {
@@ -47,6 +49,7 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
     if let Some(reason) = first_reason(ObstacleEffect::Deny) {
         return format!("Not applied ({reason})");
     }
+    // A provisional plan uses outputs of a dependency that are not known yet.
     if entry.is_provisional() {
         return "Planned again after its dependencies".to_owned();
     }
@@ -77,7 +80,8 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
 
 /// Whether the comment should suggest approving the entry's plan.
 ///
-/// An obstacle that needs approvals has no command if something else must happen first.
+/// An obstacle that needs approvals normally suggests a command to approve. It suggests none if something else must
+/// happen first, and then the comment does not suggest approving either.
 pub(super) fn is_approvable(entry: &WorkspacePreview) -> bool {
     let suggests_approval =
         |obstacle: &Obstacle| obstacle.approvals.is_some() && !obstacle.commands.is_empty();

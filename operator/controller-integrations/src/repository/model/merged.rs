@@ -8,8 +8,9 @@ use ashlar_api::{PreviewPhase, PullRequestStatus, WorkspacePreview};
 
 /// Corrects the entries of a pull request that has just been merged.
 ///
-/// A preview can run between the merge and the poll that reports it. It finds no difference, and replaces the entry's plan
-/// with `Unaffected`. If such an entry has an earlier plan for the merged head, that plan is restored.
+/// A preview can run between the merge and the poll that reports it. The target branch already has the changes then, so
+/// the preview finds no difference and marks the entry `Unaffected`. If the entry's previous plan is for the merged
+/// head commit, that plan is restored.
 pub(crate) fn restore_after_merge(status: &mut PullRequestStatus, last_commit: LastCommit) {
     use PreviewPhase::{Pending, Planned, Unaffected, Waiting};
 
@@ -31,7 +32,8 @@ pub(crate) fn restore_after_merge(status: &mut PullRequestStatus, last_commit: L
     }
 }
 
-/// Whether the entries describe the head and the target with which a pull request was merged.
+/// Whether an earlier poll had already seen the head commit and the target branch with which a pull request was merged.
+/// If not, the results in its entries are outdated.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum LastCommit {
     Seen,
@@ -48,8 +50,9 @@ fn keep_only_plans(entry: &mut WorkspacePreview, phase: PreviewPhase) {
     };
 }
 
-/// Gives a merged pull request an entry for each of the `followers` of its final target. The entries of `others`, which
-/// follow another branch, retain only their earlier plans.
+/// Gives a merged pull request an entry for each of `followers`, the Workspaces whose source is the branch that it was
+/// merged into. `others` are Workspaces on other branches. Their entries become `Unaffected`, and retain only their
+/// earlier plans.
 pub(crate) fn align_after_merge(status: &mut PullRequestStatus, followers: &[String], others: &[String]) {
     for entry in &mut status.workspaces {
         if others.contains(&entry.name) {

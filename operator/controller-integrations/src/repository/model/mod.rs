@@ -5,16 +5,17 @@
 //! - A *target* is a Workspace that the Repository previews. It is unrelated to a pull request's *target branch*.
 //! - A *follower* of a branch is a target whose source is that branch.
 //! - An *entry* is the preview of one pull request for one Workspace; see [`crate::preview`].
-//! - A *report* is the comment and the commit statuses of a pull request. In `transition`, it is the host's description of one.
+//! - A *report* is the comment and the commit statuses that the task posts on a pull request. In `transition`, the word
+//!   means the Git host's description of a pull request instead.
 //! - A *forecast* predicts what a Workspace would do after the merge, and an *outcome* describes what it has done.
-//! - A *place* is one of the `maxOpen` slots for pull requests that are planned.
+//! - A *place* is a slot that a pull request needs in order to be planned. There are `maxOpen` places.
 //! - A *rival* is another Repository of the namespace that posts the same commit status.
 //!
 //! # Modules
 //!
 //! | Module | Contents |
 //! |---|---|
-//! | `memory`, `request`, `failure` | What the task retains between steps: in total, for one pull request, and about a failed request |
+//! | `memory`, `request`, `failure` | What the task remembers: overall, per pull request, and per failed API call |
 //! | `observation`, `decision` | The input and the output of `decide` |
 //! | `target`, `branch` | The Workspaces of the namespace, and the branches that they follow |
 //! | `expectations` | The inputs from which current entries must have been computed |

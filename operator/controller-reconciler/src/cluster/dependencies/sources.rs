@@ -8,8 +8,8 @@ use ashlar_githost::same_repository;
 pub(super) enum SourceRelation {
     Same,
     Different,
-    /// One Workspace names a branch and the other follows the default branch, which only the server knows. The value is
-    /// the other Workspace's branch.
+    /// One Workspace names a branch, and one follows the default branch. Only the Git server knows whether those are
+    /// the same branch. The value is the branch of `other`, the second argument of `relate`.
     PossibleAlias(Branch),
 }
 
@@ -51,7 +51,7 @@ fn relate_git(own: &GitSource, other: &GitSource) -> SourceRelation {
     }
 }
 
-/// The reference with its default, the tag `latest`.
+/// The source's reference, or the tag `latest` if it has none.
 fn oci_reference(source: &OciSource) -> OciRef {
     let mut reference = source.reference.clone().unwrap_or_default();
     if reference == OciRef::default() {
@@ -60,7 +60,7 @@ fn oci_reference(source: &OciSource) -> OciRef {
     reference
 }
 
-/// The reference with its default, the Workspace's namespace.
+/// The reference to a Flux source, with the Workspace's namespace filled in if it names none.
 fn qualified(source: &SourceRef, workspace: &Workspace) -> SourceRef {
     let mut source = source.clone();
     if source.namespace.is_none() {

@@ -31,7 +31,8 @@ pub(crate) struct AssumedMerge<'a> {
     pub(crate) plan: Option<PendingPlan<'a>>,
     /// The rules that match the plan. They must be complete, and come from the current rules.
     pub(crate) rule_results: &'a [RuleResult],
-    /// The merged plan is checked again, presumably with the same results.
+    /// The results of the preview's checks. The checks run again after the merge, and are assumed to give the same
+    /// results.
     pub(crate) check_results: &'a [CheckResult],
     pub(crate) decisions: Decisions,
     pub(crate) admission: &'a Admission,
@@ -61,7 +62,8 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
         drift::correction_of(spec, plan, has_edits)
     });
 
-    // The same changes can be proposed again after they were applied and reverted.
+    // Changes that were applied and reverted can be proposed again with the same digest. So the preview's digest does
+    // not count as consumed, even if an earlier apply has used it.
     let mut consumed_approvals = status.spent_plans.clone();
     consumed_approvals.retain(|spent| plan.is_none_or(|plan| plan.digest != spent));
 

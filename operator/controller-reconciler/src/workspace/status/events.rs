@@ -65,7 +65,7 @@ pub(crate) fn result_notice(
             let is_repeated = reported.is_some() && reported == fetch_error(new);
             (!is_repeated).then(|| Notice::warning(Reason::SourceFailed, &failure.message))
         }
-        // The event of an Operation accompanies its status.
+        // These results need no event here. An Operation's event is published when its own status is written.
         Ok(
             Outcome::Fetched { .. }
             | Outcome::Rechecked { .. }
@@ -123,7 +123,7 @@ pub(crate) fn drift_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Opti
     Some(Notice::warning(Reason::DriftDetected, drift::message(found)))
 }
 
-/// The event for a problem with the replica that has begun or ended.
+/// The event for the start or the end of a problem with the *replica*, the copy of the state in object storage.
 pub(crate) fn replica_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
     let before = old.replica.as_ref();
     let after = new.replica.as_ref()?;
@@ -252,7 +252,8 @@ fn ready(status: &WorkspaceStatus) -> Option<(Reason, &str)> {
     Some((Reason::parse(&ready.reason)?, &ready.message))
 }
 
-/// The event for a handover, or for a deletion that retained resources although the policy is `Destroy`.
+/// The event for a deletion that leaves the resources in place: either the state is handed over to another Workspace,
+/// or the resources are retained although the policy is `Destroy`.
 pub(crate) fn retention_notice(observed: &Observation) -> Option<Notice> {
     if observed.is_handed_over && observed.state.is_own() && observed.state.entry_count > 0 {
         let message = if observed.is_namespace_terminating {
@@ -267,7 +268,8 @@ pub(crate) fn retention_notice(observed: &Observation) -> Option<Notice> {
         return None;
     }
 
-    // A finalization can make the successor the owner, so a state that is foreign afterwards may have been this one's.
+    // A state is *foreign* if this Workspace does not own it. A finalize run can transfer the state to the *successor*,
+    // the Workspace that takes it over. After such a run, a foreign state may therefore have been this Workspace's own.
     let was_foreign = observed.state.foreign && observed.finalization.is_none();
     if let Some(successor) = &observed.successor
         && !was_foreign

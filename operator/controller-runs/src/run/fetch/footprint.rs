@@ -1,7 +1,8 @@
 //! Records the *footprint* of a load: the paths of a source that it reads or looks for. A *load* parses the modules of a
 //! downloaded revision and collects the Workspace's files.
 //!
-//! Another revision that is equal at those paths loads with the same result, so a load is repeated only if they change.
+//! If another revision is equal at those paths, loading it gives the same result. A load is therefore repeated only if
+//! something at those paths has changed.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -54,7 +55,7 @@ impl Reads {
         self.0.lock().paths.get(".") == Some(&Depth::Tree)
     }
 
-    /// `listing` describes the source that was read.
+    /// The paths read so far, with a hash of what they contain in `listing`, the source that was read.
     pub(super) fn footprint(&self, listing: &Listing) -> Footprint {
         let reads: Vec<_> = self.0.lock().paths.clone().into_iter().collect();
         Footprint {

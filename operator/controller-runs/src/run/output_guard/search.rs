@@ -1,4 +1,4 @@
-//! Searches the strings of a value for secrets, in time that does not grow with their number. Pure.
+//! Searches the strings of a value for secrets, in time that does not grow with the number of secrets. Pure.
 //!
 //! `guard` uses this to find the outputs that contain a secret without being sensitive. All secrets are compiled into
 //! one Aho-Corasick automaton. A match counts only if it is unlikely to be a coincidence; see [`is_copy`].
@@ -12,9 +12,10 @@ use ashlar_value::{Data, Value};
 
 /// Shorter secrets are never matched.
 const MIN_SECRET_BYTES: usize = 4;
-/// A shorter secret, such as a user name, is often part of an unrelated name. It matches only a whole value or a URL's password.
+/// A secret below this length, such as a user name, is often part of an unrelated name. It therefore matches only a
+/// whole value or a URL's password.
 const MIN_SUBSTRING_BYTES: usize = 8;
-/// A line of this length identifies a secret of several lines, such as a key.
+/// In a secret of several lines, such as a key, each line of at least this length is also searched for by itself.
 const MIN_LINE_BYTES: usize = 32;
 
 /// Where an occurrence of a text counts as a copy.
@@ -65,8 +66,8 @@ impl<Origin: Clone> Secrets<Origin> {
         }
     }
 
-    /// Like [`Self::add`], and also adds each field of a JSON document, because the configuration can select any of them
-    /// from a copy. The fields match only a whole value, because many are ordinary settings.
+    /// Like [`Self::add`]. If the secret is a JSON document, this also adds each field, because the configuration can
+    /// decode the document and output any field. Many fields are ordinary settings, so they match only a whole value.
     pub(super) fn add_with_fields(&mut self, origin: &Origin, secret: &NamedSecret) {
         self.add(origin, secret);
         for field in json_fields(&secret.text) {

@@ -1,8 +1,9 @@
 //! Records what an evaluation depends on apart from its references: the files that it reads, and the calls that can
 //! return a different result each time.
 //!
-//! The effects form a log. The cache notes its *position* before it evaluates an expression. Afterwards, the expression is
-//! *repeatable* if the log has only file reads from that position on.
+//! The effects form a log. Before an expression is evaluated, the cache of expression results notes the log's
+//! *position*, which is the number of effects so far. The expression is *repeatable*, and can be cached, if the log has
+//! only file reads from that position on.
 
 use std::{
     cell::{Cell, RefCell},
@@ -39,6 +40,7 @@ impl Effects {
 
     /// Prevents the expressions that are being evaluated from being cached.
     pub(crate) fn add_unrepeatable(&self) {
+        // The unrepeatable effect takes one position itself, so `start` moves past every position noted so far.
         self.start.set(self.position() + 1);
         self.reads.borrow_mut().clear();
     }

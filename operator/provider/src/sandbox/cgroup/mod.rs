@@ -1,7 +1,8 @@
 //! Creates a cgroup for each sandboxed program, which limits the program together with its descendants.
 //!
-//! Cgroups are created only below the cgroup of this process, so the container's limits still apply. The supervisor
-//! creates and removes the cgroup, but does not join it. A requested limit that cannot be set is an error.
+//! Cgroups are created only below the cgroup of this process, so the container's limits still apply. The
+//! *supervisor*, which is the process that launches the program, creates and removes the cgroup but does not join it.
+//! A requested limit that cannot be set is an error.
 //!
 //! Behavior reference: Linux `Documentation/admin-guide/cgroup-v2.rst` and `cgroup-v1/`.
 
@@ -147,8 +148,10 @@ impl Cgroup {
         })
     }
 
-    /// Prevents further forks in the cgroup, by killing its processes (version 2, Linux 5.14 or newer) or by lowering its
-    /// task limit. Both files can be missing, so the caller must still kill the processes.
+    /// Prevents further forks in the cgroup, by killing its processes and lowering its task limit to 0.
+    ///
+    /// `cgroup.kill` needs cgroup v2 and Linux 5.14, and `pids.max` needs the `pids` controller. Both files can
+    /// therefore be missing, so the caller must still kill the processes.
     pub(crate) fn kill(&self) {
         for directory in &self.directories {
             for (file, value) in [("cgroup.kill", "1"), ("pids.max", "0")] {

@@ -83,7 +83,8 @@ impl AzureBlob {
         Ok(response.and_then(|response| lease_holder(&response.headers)))
     }
 
-    /// Uploads `bytes`. Returns false if the blob is no longer `current`.
+    /// Uploads `bytes`. `current` is the blob as it was last read, or `None` if it did not exist. Returns false if the
+    /// blob has changed since.
     pub(super) async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {
         let mut request = self.connection.request(Method::PUT, bytes.clone());
         set_header(&mut request.headers, "x-ms-blob-type", "BlockBlob")?;

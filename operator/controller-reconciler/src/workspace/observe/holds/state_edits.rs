@@ -16,15 +16,15 @@ use serde_json::json;
 
 use super::{begin, limit};
 
-/// Adds the hold of the Operation whose plan has this digest. Its run stores the result before it edits the
-/// state.
+/// Adds the hold of the Operation whose plan has this digest. The Operation's run stores the updated holds before
+/// it edits the state.
 pub(crate) fn hold_operation(
     status: &mut WorkspaceStatus,
     digest: &str,
     operation: &OperationSpec,
     now: Timestamp,
 ) {
-    // These Operations request the resulting change, so it needs no hold.
+    // With these Operations, the user asks for the change that the next plan makes, so that change needs no hold.
     if matches!(operation.ty, OperationType::Taint | OperationType::Resolve) {
         return;
     }
@@ -32,7 +32,8 @@ pub(crate) fn hold_operation(
     let user = Some(&*operation.requester);
     let hold = match operation.ty {
         OperationType::Cutover => {
-            // The former pipeline can still create objects after the copy.
+            // A cutover copies the state from another backend. The tool that used that backend can still create objects
+            // after the copy.
             let changes = change_set::all(&[CREATE, DELETE]);
             begin::new(Reason::StateAdopted, user, &changes, now)
         }
@@ -58,11 +59,11 @@ pub(super) fn hold_external(status: &mut WorkspaceStatus, now: Timestamp) {
     begin::add(status, begin::new(Reason::StateEdited, None, &changes, now));
 }
 
-/// Updates `status.stateFingerprint`, and returns whether addresses or IDs changed although no apply has
-/// begun.
+/// Updates `status.stateFingerprint`, and returns whether another tool has edited the state. That is assumed if the
+/// objects' addresses or IDs have changed, unless the apply of the current plan has begun since the last fingerprint.
 ///
-/// This detects edits by other tools. The fingerprint has the form `VERSION.BEGUN.OBJECTS`, with the hashes of the
-/// state's version, of the last plan whose apply began, and of the addresses and IDs of the objects.
+/// The fingerprint has the form `VERSION.BEGUN.OBJECTS`, with the hashes of the state's version, of the last plan whose
+/// apply began, and of the addresses and IDs of the objects.
 pub(crate) fn track(status: &mut WorkspaceStatus, stored: &Recovered, keys: &WorkspaceKeys) -> bool {
     let identity = state_identity(stored);
     if status.state_fingerprint.is_none() && identity.resource_count == 0 {

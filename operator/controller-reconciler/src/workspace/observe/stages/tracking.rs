@@ -1,7 +1,8 @@
-//! The fourth [stage](super) of `observe`. With the state and the inputs known, it updates the parts of the draft
-//! status that follow the source, drift, dependencies and authors. It then finds the policies and approvals that apply.
+//! The fourth [stage](super) of `observe`. The earlier stages have determined the state and the inputs. This one
+//! updates the source, drift, dependencies and authors in the status that the reconcile will write. It then finds the
+//! policies and approvals that apply.
 //!
-//! Each subject has its own module, which `update` calls in turn. The stage `facts` copies the results into the
+//! Each topic has its own module, which `update` calls in turn. The stage `facts` copies the results into the
 //! observation.
 
 use ashlar_api::{PlanKind, Standing, UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
@@ -33,7 +34,9 @@ use crate::{
 pub(crate) struct Tracked {
     pub(crate) annotations: HandledAnnotations,
     pub(crate) source: Option<ObservedSource>,
+    /// A request that this Workspace and some of its dependencies check their common source.
     pub(crate) source_check: Option<SourceCheck>,
+    /// How drift affects the approval of the pending plan.
     pub(crate) correction: Correction,
     pub(crate) has_unplanned_dependencies: bool,
     /// The digests of the interrupted plans whose approvals cover the pending one.
@@ -98,7 +101,8 @@ pub(crate) fn update(
     status.authorship = authorship::track(workspace, status, inputs, keys);
     attribution::track(workspace, status, inputs_digest, keys);
 
-    // Approvals and policies. An earlier approval does not cover repeating an uncertain change.
+    // Approvals and policies. The approval of an interrupted plan can cover its remaining changes. It does not while
+    // the outcome of a change is unknown, because the pending plan might repeat that change.
     let continues = if resolved.stored.state.uncertain.is_empty() {
         continuation::continued_plans(status).to_vec()
     } else {
@@ -127,7 +131,8 @@ pub(crate) fn update(
     }
 }
 
-/// The rules for the next plan, and the findings for the pending one.
+/// Returns the rules that the next plan must evaluate, and the *findings*: the rules, checks, approvals and windows
+/// that apply to the pending plan.
 fn find_policies(
     subject: &Subject<'_>,
     status: &WorkspaceStatus,
@@ -162,8 +167,8 @@ fn find_policies(
     policy::find(subject, &decisions.policies, decisions.reviews)
 }
 
-/// Records the last revision that was completely applied. The gate searches the merges after it for one that
-/// was not previewed.
+/// Records the last revision that was completely applied. The gate examines the pull requests that were merged after
+/// this revision, to find any that had no preview.
 fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inputs: Option<&str>) {
     let is_synced = status.plan.as_ref().is_some_and(|plan| {
         let is_whole = plan.kind == PlanKind::Apply && !plan.partial && plan.deferred.is_empty();
@@ -179,8 +184,7 @@ fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inp
     }
 }
 
-/// Replaces the warnings in the status. They stay the same during a deletion, and unless everything could be
-/// read.
+/// Replaces the warnings in the status. The old warnings remain during a deletion, or if something could not be read.
 fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved: &Resolved, rules: &Rules) {
     let Resolved {
         stored, neighbors, ..

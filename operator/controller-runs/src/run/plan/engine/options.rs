@@ -70,7 +70,7 @@ pub fn plan_options(
             ..base
         },
         PlanKind::Apply => Options { replace, ..base },
-        // This reads the object of an import.
+        // An Operation calls the planner to read the object that it imports.
         PlanKind::Operation => Options {
             allow_deferral: false,
             ..base

@@ -1,19 +1,20 @@
 //! Hashes everything that can select a provider's account, and compares it with the stored hashes. Pure.
 //!
-//! A provider that uses the wrong account reports every object as missing, and the plan would create them all again. So
-//! the baseline stores a hash of each provider configuration's inputs, and missing objects are suspect if it has changed.
+//! A provider that uses the wrong account reports every object as missing, and the plan would create them all again. To
+//! detect this, a hash of each provider configuration's inputs is stored in the *baseline*, the data that is stored
+//! with the state for later plans. Missing objects are suspect if that hash has changed.
 //!
 //! A stored hash has the form `ALL[.STABLE][@LIMITS]`:
 //!
 //! - `ALL` covers every input.
 //! - `STABLE` leaves out the sensitive arguments, which a data source may renew in every run.
-//! - `LIMITS` is a hash of the targets, exclusions and refresh setting. It means that only *limited* plans, which do not
-//!   read every object, have used the inputs.
+//! - `LIMITS` is a hash of the targets, exclusions and refresh setting. A plan is *limited* if these keep it from
+//!   reading every object. `LIMITS` is present if only limited plans have used the inputs.
 //!
 //! These hashes must stay comparable with those of earlier releases.
 //!
 //! `engine::create` calls [`hashes`] for each plan. `explain` then uses a [`Comparison`] to judge the missing objects,
-//! and to select the hashes for the next *baseline*, which is the data that is stored with the state for later plans.
+//! and to select the hashes for the next baseline.
 
 use std::{
     cell::LazyCell,
@@ -33,8 +34,8 @@ use serde_json::json;
 
 use crate::run::inputs::variables::listed_ephemeral;
 
-/// Replaces the hash after a limited plan has used new inputs without finding an object. It may have created
-/// objects in the wrong account, so finding some of them later proves nothing.
+/// Stored in place of the hash if a limited plan has used new inputs and found no existing object with them. Its apply
+/// may have created objects in the wrong account, so finding objects with those inputs later proves nothing.
 const UNVERIFIED: &str = "unverified";
 
 const STABLE_SEPARATOR: char = '.';
@@ -70,7 +71,7 @@ pub(crate) fn hashes(
         let own: Vec<_> = inputs
             .providers
             .iter()
-            .filter(|own| own.provider == provider)
+            .filter(|entry| entry.provider == provider)
             .collect();
         let marks = arguments.marks_deep();
         let variables = marks.contains(Mark::Ephemeral).then_some(&ephemeral);
@@ -176,16 +177,16 @@ pub(crate) enum Difference {
 pub(crate) struct Comparison<'a> {
     pub(crate) current: &'a BTreeMap<String, String>,
     pub(crate) earlier: &'a BTreeMap<String, String>,
-    /// The configurations whose hash differed between two plans of this run, as with a token that is not
-    /// sensitive.
+    /// The configurations whose hash differed between two plans of this run. For example, a data source may return a
+    /// new token each time without marking it as sensitive.
     pub(crate) renewed: BTreeSet<String>,
     /// The hash of the plan's limits. `None` if the plan reads every object.
     pub(crate) limits: Option<String>,
 }
 
 impl Comparison<'_> {
-    /// How the inputs of one provider configuration differ from the stored ones. Inputs that only a plan with other
-    /// limits has used count as different.
+    /// How the inputs of one provider configuration differ from the stored ones. If the stored hash has limits other
+    /// than this plan's, the inputs count as different, because they were not tested on the same objects.
     pub(crate) fn difference(&self, config: &str) -> Difference {
         let (Some(earlier), Some(current)) = (self.earlier.get(config), self.current.get(config)) else {
             return Difference::Inputs;
@@ -203,7 +204,8 @@ impl Comparison<'_> {
 
     /// The hashes to store with the state. `successful` has the configurations with which the plan found an object.
     ///
-    /// A plan that reads every object replaces all hashes. A limited plan adds its limits to new ones.
+    /// A plan that reads every object replaces all hashes. A limited plan appends its limits to the hashes of
+    /// new inputs, or stores `UNVERIFIED` if it found no object with changed inputs.
     pub(crate) fn verified(&self, successful: &BTreeSet<ProviderConfig>) -> BTreeMap<String, String> {
         let Some(limits) = &self.limits else {
             return self.current.clone();

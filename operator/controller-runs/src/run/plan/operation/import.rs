@@ -1,6 +1,7 @@
 //! Reads the existing object that an Operation imports.
 //!
-//! It uses a plan that has one more `import` block, and that does not compare the object with the configuration.
+//! It adds an `import` block to the configuration and creates a plan. That plan only reads the object, and does not
+//! compare it with its resource block.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::ChangeCause;
@@ -25,7 +26,7 @@ use crate::run::{
 pub(super) struct Imported {
     /// A state that contains the object.
     pub(super) state: State,
-    /// The results of the rules for only this import.
+    /// The results of the PlanPolicy rules, for a plan that contains only this import.
     pub(super) evaluation: Evaluation,
     pub(super) diff: Rendered,
 }
@@ -38,6 +39,7 @@ pub(super) async fn read(
     address: &ResourceInstance,
     id: &str,
 ) -> Result<Imported, Error> {
+    // An import must not start a second state if the Workspace's backend or replica already has one.
     let vacant =
         elsewhere::check_vacancy(session, &locked.stored, &params.configuration, &params.inputs).await;
     vacant.map_err(|error| Error::of_read(session, error))?;

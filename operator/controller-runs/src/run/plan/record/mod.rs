@@ -1,7 +1,8 @@
 //! Stores a new plan and what it learned about the state, and summarizes it for the status.
 //!
-//! A plan is stored if it has changes, or as the *fallback*: the plan whose inputs a destroy uses if the current
-//! ones are gone and no applied plan is stored. The diff of a plan with changes is also published.
+//! A plan with changes is stored, and its diff is published. An empty plan is stored only as the *fallback*. If a
+//! Workspace's inputs are gone, its destroy uses those of the last applied plan. The fallback takes that plan's place
+//! when no applied plan is stored.
 //!
 //! [`state_update`] writes to the state, and [`findings`] selects what is stored without an apply.
 
@@ -76,6 +77,7 @@ pub(super) async fn record(
     } = explained;
     let Identity { digest, coverage } = identified.identity;
     let destinations = identified.destinations;
+    // The *binding* is the hash through which the digest covers the provider settings.
     let is_bound = coverage.binding.is_some();
     let has_changes = created.plan.wants_approval();
     let stored = state.stored();
@@ -91,7 +93,8 @@ pub(super) async fn record(
         prune_exports(session, rules, &digest).await;
     }
 
-    // A plan with changes gets a review. An empty plan reports the outputs instead.
+    // A plan with changes gets a *review*, the summary that an approver reads before the diff. An empty plan reports
+    // the outputs instead.
     let mut remainder_of = None;
     let mut review = None;
     let mut applied_inputs = None;
@@ -197,12 +200,13 @@ fn is_fallback(
     let plan = &created.plan;
     let history = &session.history;
 
-    // After a handover, a restore or an adoption, no applied plan is stored. An existing fallback is replaced too, except
-    // by a plan that defers the lock, such as a drift check, which has the same inputs.
+    // After a handover, a restore or an adoption, no applied plan is stored, so a fallback is needed. A newer plan
+    // also replaces an existing fallback. The exception is a plan that starts without the lock, such as a drift check,
+    // because it has the same inputs as the fallback.
     let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
 
-    // The inputs of a fallback must find the objects, or a destroy with them would orphan those objects. To replace an
-    // existing fallback, the plan must find every one.
+    // With the fallback's inputs, the providers must find the objects in the state. Otherwise, a destroy would treat
+    // the objects as gone and orphan them. To replace an existing fallback, the plan must find every object.
     let finds_objects = !plan.wants_approval()
         || !has_managed_resources(stored)
         || (created.has_tested_inputs()
@@ -211,7 +215,8 @@ fn is_fallback(
             && lost_objects.is_empty()
             && (history.last_applied.is_none() || plan.vanished().is_empty()));
 
-    // A plan that was created from the fallback must not replace it, which would invalidate the plan itself.
+    // Only a plan of the current configuration qualifies. A plan that was created from the fallback would invalidate
+    // itself by replacing the fallback.
     is_wanted
         && matches!(params.configuration, Configuration::Current(_))
         && finds_objects
@@ -219,8 +224,8 @@ fn is_fallback(
         && entry_count(stored) > 0
 }
 
-/// The digest of the plan whose apply was interrupted, if it includes everything that this plan does. Its approval can
-/// then cover this plan.
+/// The digest of the plan whose apply was interrupted, if that plan includes everything that the new plan `created`
+/// does. The approval of the interrupted plan can then cover the new one.
 async fn interrupted_plan(
     session: &RunSession,
     created: &Created,
@@ -259,7 +264,7 @@ pub(super) async fn prune_plans(session: &RunSession, state: &Recovered, pending
     let digests = plans.into_iter().flatten().chain(pending);
     let mut needed: Vec<&str> = digests.map(String::as_str).collect();
 
-    // The same store has the copy of the inputs, and the files that applies wrote.
+    // The plan store has two entries that are not plans: a copy of the inputs, and the files that applies wrote.
     let files = kept_files::entry_name(&session.env.keys);
     needed.extend([RETAINED_INPUTS, files.as_str()]);
 

@@ -1,4 +1,5 @@
-//! The writes and provider calls of one apply, computed with the shipped journal and recovery functions.
+//! The *script* of one apply in the model checker: its writes and provider calls, in order. It is computed with the
+//! production code for journals and recovery.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -17,7 +18,7 @@ use crate::{
     recovery::{Checkpoint, digest, recover},
 };
 
-/// The Secrets, in the order in which a run claims them.
+/// The indexes of the two Secrets, in the order in which a run *claims* them by writing its fencing number.
 pub(super) const JOURNAL: usize = 0;
 pub(super) const STATE: usize = 1;
 const KEY: &str = "data";
@@ -27,6 +28,7 @@ pub(super) enum Operation {
     /// Consume the approval. This creates the state Secret if necessary.
     Begin,
     WriteJournal(Vec<u8>),
+    /// Save the state. `covered` is the number of the last journal record that the state includes.
     Save {
         bytes: Vec<u8>,
         covered: u64,
@@ -111,7 +113,10 @@ pub(super) fn summarize(secrets: [&Secret; 2], resources: &[&'static str]) -> Su
     }
 }
 
-/// Follows `KubeStore`: recover, begin, journal each create, save, and compact. Uncertain changes are not repeated.
+/// The script that creates `resources`, in the steps of `KubeStore`: recover, begin, journal each create, save, and
+/// compact the journal. It skips a resource that is in the state, or whose earlier create has an unknown outcome.
+///
+/// `fence` is the run's fencing number, which also serves as the ID of each new object.
 pub(super) fn script(secrets: [&Secret; 2], resources: &[&'static str], fence: u64) -> Arc<[Operation]> {
     let (mut journal, mut recovered) = read(secrets);
     recovered.state.lineage = "lineage".to_owned();
