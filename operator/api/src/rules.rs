@@ -64,8 +64,8 @@ fn is_object_name(value: &str) -> String {
     format!("{value}.matches('^{DNS_LABEL}([.]{DNS_LABEL})*$')")
 }
 
-/// The CEL expression that is true if the reference `value` has a valid name. For an optional reference, any name without a
-/// slash is valid, so that it can use a placeholder such as `NONE`, which is never found and therefore skipped.
+/// The CEL expression that is true if the reference `value` has a valid name. An optional reference may have any name
+/// without a slash. This allows a placeholder such as `NONE`: no object has that name, so the reference is skipped.
 fn is_reference(value: &str) -> String {
     format!(
         "(has({value}.optional) && {value}.optional ? !{value}.name.contains('/') : {})",
@@ -311,8 +311,9 @@ pub(crate) fn previews_need_a_branch() -> Rule {
     )
 }
 
-/// If the Workspace has a ServiceAccount, previews with their own `configRefs` must name one too. They do not inherit the
-/// Workspace's, and without any they would read objects with the operator's permissions.
+/// If the Workspace has a ServiceAccount, previews with their own `configRefs` must name a ServiceAccount too. Such
+/// previews do not inherit the Workspace's account. Without an account, they would read objects with the operator's
+/// permissions.
 pub(crate) fn previews_replace_the_account() -> Rule {
     rule(
         "!has(self.serviceAccountName) || !has(self.pullRequests) || has(self.pullRequests.serviceAccountName) || \

@@ -1,4 +1,7 @@
-//! Orders the attempts that wait for a slot on this replica. Pure.
+//! Orders the attempts that wait for a slot on this replica. This module does no I/O.
+//!
+//! An *attempt* is one Job of a check. A *slot* is the capacity to run one such Job, within a limit that all replicas
+//! share.
 //!
 //! The next slot goes to the namespace with the fewest running checks, and among those to the one that was served longest ago.
 //! Within a namespace, the plans of Workspaces precede previews.
@@ -14,8 +17,8 @@ use jiff::{SignedDuration, Timestamp};
 /// How long an attempt has to answer an offer before it is removed from the queue. Its Workspace may have been
 /// suspended, or moved to another replica.
 const TURN_TIMEOUT: SignedDuration = SignedDuration::from_secs(15);
-/// How long an attempt stays in the queue without entering it again. A waiting attempt does so several
-/// times in this period.
+/// How long an attempt stays in the queue after its last call of `enter`. An attempt that is still waiting calls
+/// `enter` several times in this period.
 const IDLE_TIMEOUT: SignedDuration = SignedDuration::from_secs(120);
 /// The minimum time between offers to an attempt that fails to use them.
 const OFFER_INTERVAL: SignedDuration = SignedDuration::from_secs(2);
@@ -30,6 +33,7 @@ pub(crate) struct Queue {
 
 struct Entry {
     job: String,
+    /// Identifies the *scope* whose plan is checked: a Workspace, or one of its previews.
     scope_id: String,
     /// The namespace and name of the Workspace.
     workspace: (String, String),
@@ -38,6 +42,7 @@ struct Entry {
     seen_at: Timestamp,
     /// The time of an unanswered offer.
     offered_at: Option<Timestamp>,
+    /// The time of the latest offer, whether or not it was answered.
     last_offered_at: Option<Timestamp>,
 }
 
@@ -93,13 +98,13 @@ impl Queue {
             self.served_at.insert(namespace, now);
         }
 
-        // The history only matters while attempts compete.
+        // `served_at` only matters while attempts compete, so drop its older entries once the queue is empty.
         if self.is_empty() {
             self.served_at.retain(|_, time| *time == now);
         }
     }
 
-    /// Removes the attempts of a scope, except these.
+    /// Removes the attempts of a scope, except those in `jobs`.
     pub(crate) fn retain(&mut self, scope_id: &str, jobs: &[String]) {
         self.waiting
             .retain(|entry| entry.scope_id != scope_id || jobs.contains(&entry.job));
@@ -111,7 +116,7 @@ impl Queue {
             .any(|index| self.waiting[index].job == job)
     }
 
-    /// Returns the Workspaces whose turn has begun.
+    /// Offers the free slots to the next attempts, and returns the Workspaces that must be reconciled to answer.
     pub(crate) fn offer(&mut self, load: &Load, now: Timestamp) -> Vec<(String, String)> {
         self.expire(now);
 

@@ -1,10 +1,11 @@
 //! Finds out whether a file was changed and then restored, from the history of each of its paths.
 //!
 //! The controller asks this, through `Host::restoration`, before it lets the approval of a merged pull request count
-//! for a plan. If the change was reverted and later made again, the files are the same, but that approval must not
-//! count a second time.
+//! for a plan. If the pull request was reverted and its change was later made again, the files equal the approved ones.
+//! The approval must still not count a second time.
 //!
 //! Throughout, `merge` is the commit that merged the pull request, and `revision` is the later commit that is examined.
+//! `action` describes the operation for error messages.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,8 @@ use crate::{
     session::Session,
 };
 
-/// The limit on the files that are checked. The same limit applies to the directories that are checked to rule out files.
+/// The maximum number of files whose history is read. It also limits the directories that
+/// `without_unchanged_directories` checks.
 const MAX_PATHS: usize = 25;
 /// How many pages of a pull request's files are read. This stays below the sizes at which hosts truncate the list: by
 /// default 1,000 files on GitLab, and 3,000 on GitHub.
@@ -62,7 +64,7 @@ pub(crate) async fn restoration(
         return Ok(Restoration::Unknown);
     };
 
-    // A file was restored if a later commit changed it, but its content is the same.
+    // A file was restored if a commit after `merge` changed it, but it has the same content at `merge` and `revision`.
     for path in &paths {
         let before = latest_commit(session, action, merge, Some(path)).await?;
         if before == latest_commit(session, action, revision, Some(path)).await? {
@@ -78,8 +80,8 @@ pub(crate) async fn restoration(
 
 /// Reduces `paths` to at most [`MAX_PATHS`], or returns `None` if that would take too many requests.
 ///
-/// A directory that no commit after `merge` changed rules out all of its files. The outermost directories are checked
-/// first.
+/// If no commit after `merge` changed a directory, none of its files can have been restored, so their paths are
+/// dropped. The outermost directories are checked first.
 async fn without_unchanged_directories(
     session: &Session,
     action: &Action,
@@ -119,7 +121,8 @@ fn directories(paths: &BTreeSet<String>, depth: usize) -> BTreeSet<String> {
     parents.collect()
 }
 
-/// The newest commit of `revision`, or the newest one that changed `file`, which can also be a directory.
+/// The newest commit in the history of `revision`. If `file` is given, only the commits that changed that file or
+/// directory count.
 pub(crate) async fn latest_commit(
     session: &Session,
     action: &Action,
@@ -132,7 +135,8 @@ pub(crate) async fn latest_commit(
     }
 }
 
-/// How many commits follow `merge`, counted at least up to `MIN_COMMITS`. It is `None` if `revision` lacks the merge.
+/// How many commits `revision` has after `merge`. Counting may stop at `MIN_COMMITS`. Returns `None` if `revision` does
+/// not contain `merge`.
 async fn distance(session: &Session, action: &Action, merge: &str, revision: &str) -> Result<Option<usize>> {
     if merge == revision {
         return Ok(Some(0));

@@ -1,7 +1,7 @@
 //! Counts the PlanApprovals of one plan.
 //!
 //! The reconciler calls [`tally`] to find out whether a plan has the approvals that it needs, and whether a user
-//! rejected it. A PlanApproval holds either decision, so it is called a *review* here.
+//! rejected it. A PlanApproval can be an approval or a rejection, so it is called a *review* here.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -173,7 +173,8 @@ fn check(
     }
 }
 
-/// The entry for a review in the status. Its comment also includes those that the user gave earlier with the same decision.
+/// Builds the status entry for a review. The entry's comment joins the comments of all reviews in which the same user
+/// made the same decision. Comments of other unverified reviews are left out.
 fn approver(review: &Review, all: &[Review]) -> Approver {
     let mut own: Vec<_> = all
         .iter()

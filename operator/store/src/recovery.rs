@@ -37,7 +37,7 @@ pub struct ArchivedState {
 /// Identifies an Operation whose change has been saved in the state. A stored format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CompletedOperation {
-    /// The object's name, which a restore preserves.
+    /// The Operation's name. Unlike the UID, it stays the same if the object is restored from a backup.
     pub name: String,
     /// Its UID.
     pub uid: String,
@@ -91,7 +91,7 @@ impl PulledState {
 pub(crate) struct Checkpoint {
     /// The state's digest.
     pub(crate) state: String,
-    /// The number of the last journal record that the state includes.
+    /// The number of the last journal record that the state includes, or *covers*.
     pub(crate) covered: u64,
 }
 
@@ -110,8 +110,8 @@ pub(crate) fn digest_streamed(encode: StateEncoder, mut sink: impl FnMut(&[u8]))
     Ok(hex::encode(hasher.finalize()))
 }
 
-/// Replays the journal over the state file `bytes`, but only if the journal or the checkpoint names that file's digest.
-/// Otherwise, another tool has replaced the state.
+/// Replays the journal over the state file `bytes`, if the journal or the checkpoint names that file's digest. If
+/// neither does, another tool has replaced the state, and the unsaved changes are reported as uncertain instead.
 pub(crate) fn recover(
     bytes: Option<&[u8]>,
     journal: &Journal,

@@ -1,4 +1,5 @@
-//! Reads, opens and configures as much as possible before an apply changes or saves anything.
+//! Reads data sources, opens ephemeral resources and configures providers, as far as possible, before an apply changes
+//! or saves anything.
 //!
 //! A failure in this phase leaves no trace, so the caller can try the same plan again.
 //! Steps that run in this phase are *early*. The others, which change something or wait for a change, are *late*.
@@ -8,8 +9,9 @@
 //! [`Supervisor::run_step`].
 //!
 //! Providers are configured with *renewed* values, which come from reading data sources again. These values must not
-//! alter the approved changes, so `renewal` holds them in two separate *tables* of evaluated values: the *first table*
-//! for early steps, and the *late table* for late ones. `schedule` decides which steps are early.
+//! alter the approved changes, so `renewal` stores them apart from the apply's own values. It uses two *tables* of
+//! evaluated values: the *first table* for early steps, and the *late table* for late ones. `schedule` decides which
+//! steps are early.
 
 mod schedule;
 
@@ -61,7 +63,8 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         }
     }
 
-    /// Runs the early steps, and then lets the caller begin. An error without diagnostics means that the apply was stopped.
+    /// Runs the early steps, and then calls `Preflight::begin` to announce the first change. An error without
+    /// diagnostics means that the apply was stopped.
     pub(crate) async fn prepare(&self) -> StepResult {
         let ApplyContext { engine, stop, .. } = self.context;
         let run = |task| self.run_early(task);
@@ -137,8 +140,9 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         Ok(Diags::new())
     }
 
-    /// Configures a provider with the arguments that the caller selects. `renewed` has the arguments of the instances that
-    /// depend on a data source.
+    /// Configures each instance of a provider with the arguments that `Preflight::select_arguments` returns. `renewed`
+    /// has the renewed arguments of the instances that depend on a data source. For any other instance, the planned
+    /// arguments take their place.
     async fn configure(
         &self,
         config: &ProviderConfig,
@@ -155,8 +159,9 @@ impl<'r, 'a> Supervisor<'r, 'a> {
             .await
     }
 
-    /// Handles a provider that has no early step. Has the caller check its arguments, as far as they are known, and
-    /// configures it now if the renewal needs it to read a data source or open an ephemeral resource.
+    /// Handles a provider that has no early step. `Preflight::select_arguments` first checks the arguments, which may
+    /// be partly unknown. The provider is then configured if its arguments are known, and the renewal needs it to read
+    /// a data source or open an ephemeral resource.
     async fn configure_for_reads(&self, config: &ProviderConfig) -> Result<(), Diags> {
         let mut is_known = true;
         for (instance, arguments) in self.renewal.arguments(config).await? {
@@ -164,6 +169,8 @@ impl<'r, 'a> Supervisor<'r, 'a> {
             self.preflight.select_arguments(&instance, None, arguments)?;
         }
 
+        // A `user` is a resource that uses the provider. `Timing::Never` means that the plan has no step to open an
+        // ephemeral resource, because only data sources need it.
         let is_read_early = |user: &ConfigResource| {
             user.resource.mode == Mode::Data
                 || self.schedule.timing(&Node::Resource(user.clone())) == Timing::Never

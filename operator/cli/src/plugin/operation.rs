@@ -312,8 +312,8 @@ async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<
     }
 }
 
-/// Whether the Workspace's status has the Operation's plan. That status is written after the Operation's, and the command
-/// must wait for it, because `approve` reads the plan there.
+/// Whether the Workspace's status has the Operation's plan. The operator updates the Operation's status first, and the
+/// Workspace's status afterwards. `approve` reads the plan from the Workspace, so this command waits for both.
 async fn is_published(client: &Client, workspace: &str, operation: &str) -> anyhow::Result<bool> {
     let status = cluster::workspace(client, workspace).await?.status;
     let planned = status.and_then(|status| status.plan?.operation);

@@ -1,7 +1,8 @@
 //! `action` and `action_trigger` blocks.
 //!
-//! The released types [`ActionTrigger`] and [`TriggerEvent`] cannot gain fields or variants. Destroy events and
-//! `on_failure` are therefore stored as keywords in [`ActionTrigger::actions`], and read through its methods.
+//! [`ActionTrigger`] and [`TriggerEvent`] are part of the released Rust API, so they cannot gain fields or variants.
+//! Destroy events and `on_failure` are therefore appended to [`ActionTrigger::actions`] as keyword expressions, and
+//! read through the methods of `ActionTrigger`. For example, that list can be `[action.a.b, before_destroy, continue]`.
 
 use std::sync::Arc;
 

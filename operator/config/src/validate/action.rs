@@ -33,18 +33,19 @@ impl<'t> Validator<'t> {
             .action_schema(&provider.provider, kind)
             .map_err(|error| error.at(action.kind).into());
         let request = diags.take(schema).and_then(|schema| {
-            let mut callers = Vec::new();
+            let mut caller_types = Vec::new();
             if action.uses_caller(schema) {
-                callers = self.caller_types(&scope.member.module, key);
+                caller_types = self.caller_types(&scope.member.module, key);
             }
 
             // `caller` is the resource that triggers the action, so the configuration must be valid for the type of
-            // every such resource. Report the diagnostics for the first type that fails, or else for the first type.
+            // every such resource. Only one type's diagnostics are reported: those of the first type that fails, or
+            // those of the first type if none fails.
             let with_caller = |ty: &Type| scope.clone().with_caller(ty.clone());
-            let invalid = callers
+            let invalid = caller_types
                 .iter()
                 .find(|ty| with_caller(ty).decode(body, schema, &mut Diags::new()).is_none());
-            let scope = match invalid.or(callers.first()) {
+            let scope = match invalid.or(caller_types.first()) {
                 Some(ty) => with_caller(ty),
                 None => scope.clone(),
             };

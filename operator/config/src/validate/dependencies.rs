@@ -42,12 +42,12 @@ impl<'t> NodeIndex<'_, 't> {
         match kind {
             NodeKind::Variable(name) => {
                 if let Some((parent, call)) = self.tree.call(path)
-                    && let Some((parent, caller)) = self.tree.members.get_key_value(&parent)
+                    && let Some((caller_path, caller)) = self.tree.members.get_key_value(&parent)
                 {
                     let variables = module.variables.values();
                     let (arguments, _) = module_call_arguments(&call.body, call.open, variables);
                     // The argument is an expression of the calling module.
-                    collector.path = parent;
+                    collector.path = caller_path;
                     collector.module = &caller.module;
                     collector.exprs(arguments.get(name).copied());
                 }
@@ -114,7 +114,7 @@ impl<'t> NodeIndex<'_, 't> {
             }
         }
 
-        // Everything in a child module depends on the expansion of its call.
+        // Every node in a child module, except a provider configuration, depends on the module's `Call` node.
         if let Some((name, parent)) = path.0.split_last()
             && !matches!(kind, NodeKind::Provider(_))
             && let Some((parent, caller)) = self.tree.members.get_key_value(&ModuleAddr(parent.into()))

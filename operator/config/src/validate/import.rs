@@ -3,7 +3,7 @@
 //! The *target* of an import is the resource instance that its `to` argument names. [`check_import_targets`] runs
 //! first, and checks the targets against the declarations without evaluating anything. The walk of the graph then
 //! evaluates the arguments of each import, together with its target's `resource` block. An import of the root module
-//! whose target has no such block gets a node of its own.
+//! whose target has no `resource` block is checked in a graph node of its own.
 //!
 //! Behavior reference: Terraform `node_resource_validate.go` (`validateImportTargets`), `eval_import.go`.
 
@@ -43,8 +43,8 @@ pub(super) fn check_import_targets(tree: &Tree) -> Diags {
 fn check_target(tree: &Tree, module: &ModuleAddr, import: &Import) -> Option<Diag> {
     let target = import.target_from(module);
     let Some(config) = tree.resource(&target) else {
-        // An import of the root module into an existing module has an `Import` node in the graph, and
-        // `import_without_target` checks it. Any other undeclared target must be reported here.
+        // If the root module declares the import and the target's module exists, the import has an `Import` node in the
+        // graph, and `import_without_target` checks it. Any other undeclared target must be reported here.
         let has_node = module.is_root() && tree.members.contains_key(&target.module);
         return (!has_node).then(|| undeclared_target(module, import));
     };
@@ -80,8 +80,8 @@ impl<'t> Validator<'t> {
             .unwrap_or_default()
     }
 
-    /// Validates an import whose target has no `resource` block. Such a block can be generated, but only for a resource
-    /// without instance keys in the root module. Any other target is an error.
+    /// Validates an import whose target has no `resource` block. A plan can generate the missing block, but only if the
+    /// target is in the root module and has no instance key. Any other target is an error.
     pub(super) fn import_without_target(&self, import: &Import) -> Diags {
         let has_constant_key = constant_key(&import.to).is_ok_and(|key| key != InstanceKey::None);
         let has_computed_key =
@@ -145,7 +145,8 @@ fn constant_key(to: &Expr) -> Result<InstanceKey, Diag> {
     Ok(target.resource.map_or(InstanceKey::None, |(_, key)| key))
 }
 
-/// Checks one instance of an import. `key` is the key of its target, or `None` if only planning evaluates it.
+/// Checks one instance of an import. `key` is the instance key of its target, or `None` if the key is not evaluated
+/// until planning.
 fn check_instance(
     import: &Import,
     key: Option<InstanceKey>,

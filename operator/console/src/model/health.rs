@@ -138,8 +138,9 @@ impl Health {
     /// waiting as intended.
     fn of_stopped(view: StatusView<'_>) -> Option<Self> {
         let ready = view.not_ready()?;
-        // A failure sets `Stalled` or `Reconciling`. An intended wait sets neither, unless the operator polls for its end,
-        // so the reason is examined too.
+        // A failure sets the condition `Stalled` or `Reconciling`. An intended wait usually sets neither, but does if
+        // the operator polls for the end of the wait. `is_stuck` alone therefore does not prove a failure, and the
+        // reason of `Ready` is examined too.
         let is_stuck = view.is_stalled() || view.is_reconciling();
 
         let mut obstacles = view.current_obstacles().iter();
@@ -167,8 +168,9 @@ impl Health {
         }
     }
 
-    /// The reason and message to show with this health. They usually come from `Ready`. However, `Ready` can be true despite a
-    /// failed poll of the source, and is unknown during a retry, so some healths have a more specific explanation.
+    /// The reason and message to show with this health. They usually come from the `Ready` condition. However, `Ready`
+    /// can be true despite a failed poll of the source, and is unknown during a retry. Some healths therefore have a
+    /// more specific explanation.
     pub(crate) fn explain(self, view: StatusView<'_>) -> Explanation<'_> {
         let specific = match self {
             Self::Approval => view.approval_request().map(Explanation::of_condition),
@@ -214,7 +216,8 @@ impl<'a> Explanation<'a> {
     }
 }
 
-/// Whether the obstacle asks a state administrator to check something, as that of uncertain changes does.
+/// Whether the obstacle needs approval from a user who can repair the state. The obstacle for uncertain changes is an
+/// example.
 fn needs_state_admin(obstacle: &Obstacle) -> bool {
     obstacle.effect == ObstacleEffect::NeedsApproval && obstacle.removed_by == Remover::StateAdmin
 }

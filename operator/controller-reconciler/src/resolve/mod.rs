@@ -62,7 +62,8 @@ pub(crate) struct ResolvedInputs {
     pub(crate) inputs: RunInputs,
     /// The value of `status.inputs`, which includes the input digest.
     pub(crate) status: InputsStatus,
-    /// A digest of the inputs that users edit.
+    /// A digest of only the inputs that users edit, without credentials or the values of other Workspaces' outputs. It
+    /// distinguishes an edit from drift.
     pub(crate) edits: String,
 }
 
@@ -72,10 +73,12 @@ pub(crate) struct Resolution {
     pub(crate) current: Result<ResolvedInputs, InputError>,
     /// The source, compared with its last fetch. `None` if neither the source nor any module needs to be fetched.
     pub(crate) source: Option<Result<ResolvedSource, InputError>>,
-    /// For a Workspace that is deleted or in `Destroy` mode, the inputs that are still available.
+    /// The inputs for a destroy, without the variables that can no longer be resolved. `None` unless the Workspace is
+    /// deleted or in `Destroy` mode.
     pub(crate) remaining: Option<Result<RunInputs, InputError>>,
-    /// For such a Workspace, the files of its inline or ConfigMap source if `current` is an error. The destroy is then
-    /// planned from the last applied plan, and not from these files.
+    /// The files of an inline or ConfigMap source, if the Workspace is to be destroyed and `current` is an error. The
+    /// destroy then uses the configuration of the last applied plan, and only searches these files for destroy
+    /// settings.
     pub(crate) unplanned_files: Option<Bundle>,
 }
 
@@ -100,7 +103,8 @@ pub struct Capabilities {
 }
 
 impl Capabilities {
-    /// Whether the periodic checks of this Workspace can share provider processes with others.
+    /// Whether the drift checks of this Workspace can share provider processes with those of other Workspaces. Runs in
+    /// Jobs cannot.
     pub fn shares_providers(&self, spec: &ashlar_api::WorkspaceSpec) -> bool {
         self.shared_checks && self.jobs.select(spec, false) == Ok(None)
     }
@@ -221,7 +225,7 @@ fn complete(
     Ok(inputs)
 }
 
-/// The inputs of a run, whether or not the source is fetched.
+/// Resolves the inputs of a run without the source's files, so the source need not have been fetched.
 pub(crate) fn run_inputs(
     spec: &WorkspaceSpec,
     objects: &ReferencedObjects,

@@ -1,4 +1,5 @@
-//! A copy of the objects that a Workspace references, with which it can be destroyed after they are deleted. Pure.
+//! A copy of the objects that a Workspace references. It lets the Workspace be destroyed even after those objects are
+//! deleted. This module does no I/O.
 //!
 //! `workspace::act::retained` stores the copy in each reconcile. When the Workspace is deleted,
 //! `workspace::read::inputs` calls `fill`, which puts the copies in place of the objects and keys that are gone.
@@ -18,7 +19,8 @@ use super::{
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct RetainedInputs {
     objects: Objects,
-    /// ProviderConfigs by name. ClusterProviderConfigs are not copied, because deleting one must revoke it.
+    /// ProviderConfigs by name, each with the objects that it references. ClusterProviderConfigs are not copied,
+    /// because deleting one must revoke its credentials.
     configs: BTreeMap<String, (ProviderConfigSpec, Objects)>,
     /// The ServiceAccount that read the objects.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -62,7 +64,8 @@ impl Objects {
         });
     }
 
-    /// Uses each copy in place of its object if that is gone, and otherwise as the source of keys that were removed.
+    /// Adds the copies to `objects`. The copy of a deleted object takes its place. The copy of an existing object goes
+    /// to `objects.earlier`, where a destroy looks for keys that were removed.
     fn fill(self, objects: &mut ReferencedObjects) {
         for (kind, name, data) in self.0 {
             let data = data.into_iter().map(|(key, value)| (key, value.into_vec()));
@@ -77,7 +80,8 @@ impl Objects {
     }
 }
 
-/// The name of each entry of `spec.providers.configRefs`, if it is a ProviderConfig.
+/// One item for each entry of `spec.providers.configRefs`: the name of a ProviderConfig, or `None` for a
+/// ClusterProviderConfig.
 fn local_names(spec: &WorkspaceSpec) -> impl Iterator<Item = Option<&String>> {
     let references = spec.providers.iter().flat_map(|providers| &providers.config_refs);
     references
@@ -97,11 +101,11 @@ impl RetainedInputs {
         }
     }
 
-    /// Fills in the inputs that are now missing from an earlier copy.
+    /// Returns the copy to store: this one, completed with the objects and keys that only `earlier` has.
     pub(crate) fn or(self, earlier: Self) -> Self {
         let merged = self.clone().merge(earlier.clone());
         // A copy names one ServiceAccount, so it must not mix data that different accounts have read. After a change of
-        // account, the new copy is used only if the earlier one adds nothing to it.
+        // account, `earlier` therefore remains in use until the new copy has all of its objects and keys.
         if self.account == earlier.account || merged == self {
             merged
         } else {

@@ -57,7 +57,8 @@ fn select_block<'b, 'p>(
     }
 }
 
-/// Follows the path as far as the expression spells it out.
+/// Follows the path through nested tuple and object constructors, and returns the range of the last item that it
+/// reaches.
 fn in_expr(mut expr: &Expr, path: &[PathStep]) -> Span {
     for step in path {
         match member(expr, step) {
@@ -93,7 +94,8 @@ fn member<'e>(expr: &'e Expr, step: &PathStep) -> Option<&'e Expr> {
     }
 }
 
-/// Returns `None` unless the key is a keyword or a constant string.
+/// Whether the key equals `name`. Returns `None` if the key is computed, that is, neither a keyword nor a constant
+/// string.
 fn key_equals(key: &ObjectKey, name: &str) -> Option<bool> {
     if let Some(word) = key.keyword() {
         return Some(word == name);

@@ -117,14 +117,16 @@ impl<'e> Decoder<'e> {
         value
     }
 
-    /// Whether a block that a marked `for_each` generates is marked as a whole. Its arguments are marked in either
-    /// case. As in Terraform, the block is marked only if the schema cannot come from the legacy plugin SDK.
+    /// Whether a generated block as a whole gets the marks of its `for_each` value, such as sensitive. The block's
+    /// arguments always get them. As in Terraform, the whole block does only if the schema has a type that the legacy
+    /// plugin SDK cannot declare.
     fn marks_whole_blocks(&self) -> bool {
         *self
             .marks_whole_blocks
             .get_or_init(|| rules_out_legacy_sdk(self.schema))
     }
 
+    /// The marks that diagnostics must assume for every value, so that they reveal no secret. See `expr::redaction`.
     fn inherited_marks(&self) -> Marks {
         self.eval
             .as_ref()

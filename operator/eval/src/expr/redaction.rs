@@ -1,8 +1,9 @@
 //! Keeps sensitive and ephemeral values out of diagnostics while their marks are removed.
 //!
 //! A `for` expression, a `dynamic` block and a template function remove the marks from their input and put them on
-//! their result. In between, any value can derive from that input, so messages treat all values as marked. The removed
-//! marks are called the *inherited* marks, and the evaluator stores them in `inherited`.
+//! their result. While the body is evaluated, any value can derive from the unmarked input. Diagnostics therefore treat
+//! all values as if they had the removed marks. These are called the *inherited* marks, and the evaluator stores them
+//! in `inherited`.
 
 use std::cell::Cell;
 

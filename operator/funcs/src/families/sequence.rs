@@ -156,7 +156,8 @@ fn concat(args: &Args<'_>) -> Result<Value, FuncError> {
         });
     }
 
-    // The arguments can all share one large list, so the result is charged before it is allocated.
+    // Every argument can be the same large list, so the result can need far more memory than the arguments do. Its size
+    // is therefore charged to the memory limit before it is allocated.
     args.reserve(length.saturating_mul(size_of::<Value>()))?;
     let mut joined = Vec::with_capacity(length);
     for (index, value) in values.iter().enumerate() {
@@ -201,7 +202,8 @@ fn distinct(args: &Args<'_>) -> Result<Value, FuncError> {
 fn flatten(args: &Args<'_>) -> Result<Value, FuncError> {
     let root = args.get(0);
     let mut stack = match root.as_entries() {
-        // Terraform does not check the type of an argument that contains unknown values.
+        // A map or object is normally an error. Terraform skips that check if the argument contains unknown values, and
+        // then flattens the values of its entries.
         Some(entries) if !root.is_wholly_known() => entries.values().rev().collect(),
         _ if root.as_items().is_some() => vec![root],
         _ => return Err(FuncError::call("expected a list, set or tuple")),
@@ -219,7 +221,8 @@ fn flatten(args: &Args<'_>) -> Result<Value, FuncError> {
         }
     }
 
-    // If a leaf could still turn out to be a sequence, even the length of the result is unknown.
+    // If a leaf could still turn out to be a sequence, even the length of the result is unknown. An *opaque* leaf is a
+    // list, set or tuple that is unknown or has an unknown length.
     if !root.is_wholly_known() {
         let expandable = leaves.iter().filter(|leaf| {
             shape::is_opaque(leaf) || (is_dynamic(leaf) && !leaf.is_known() && leaf.marks().is_empty())

@@ -153,7 +153,8 @@ fn product(args: &Args<'_>) -> Result<Value, FuncError> {
         .map(|(index, factor)| component_type(factor).map_err(|message| FuncError::argument(index, message)))
         .collect::<Result<_, _>>()?;
 
-    // An axis has the converted elements of one factor. The axes end at the first factor of unknown length.
+    // A *factor* is one argument, and its *axis* is the list of its converted elements. The axes end at the first
+    // factor of unknown length.
     let axes: Vec<Vec<Value>> = factors
         .iter()
         .take_while(|factor| !shape::is_opaque(factor))

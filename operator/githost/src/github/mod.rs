@@ -1,4 +1,6 @@
 //! The endpoints of GitHub, and of Gitea, which shares most of them.
+//!
+//! In function names, a *request* is a pull request. `action` describes the operation for error messages.
 
 pub(crate) mod gitea;
 mod wire;
@@ -20,8 +22,8 @@ use crate::{
 
 /// GitHub's limit on the description of a commit status. Gitea has none.
 const DESCRIPTION_CHARACTERS: usize = 140;
-/// The message with which GitHub reports unrelated histories. A missing commit and missing access have
-/// the same status, 404.
+/// The message with which GitHub reports unrelated histories. The status alone does not identify that case, because a
+/// missing commit and missing access also return 404.
 const UNRELATED: &str = "No common ancestor";
 
 pub(crate) async fn open_requests(session: &Session, action: &Action) -> Result<Vec<Request>> {
@@ -42,8 +44,8 @@ pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> 
     pull.map(|pull| pull.decode(session.provider, action)).transpose()
 }
 
-/// One page of the closed pull requests into `branch`, and whether another may follow. It includes unmerged ones,
-/// because no filter excludes them.
+/// One page of the closed pull requests into `branch`, and whether another page may follow. The page includes unmerged
+/// pull requests, because the API has no filter for them.
 pub(crate) async fn closed_requests(
     session: &Session,
     action: &Action,
@@ -100,7 +102,7 @@ pub(crate) async fn distance(
     Ok(contained.map(|comparison| comparison.ahead_by))
 }
 
-/// The newest commit of `revision`, or the newest one that changed `file`.
+/// The newest commit in the history of `revision`. If `file` is given, only the commits that changed it count.
 pub(crate) async fn latest_commit(
     session: &Session,
     action: &Action,
@@ -196,6 +198,7 @@ pub(crate) async fn statuses(
     Ok(wire::states(&statuses, session.provider, prefix))
 }
 
+/// The pull requests in GitHub's merge queues: the number of each, and the commit of its queue branch.
 pub(crate) async fn queued_commits(session: &Session, action: &Action) -> Result<Vec<(i64, String)>> {
     let references: Vec<wire::Reference> = session
         .list(action, "/git/matching-refs/heads/gh-readonly-queue")
@@ -210,8 +213,9 @@ pub(crate) async fn queued_commits(session: &Session, action: &Action) -> Result
     Ok(queued)
 }
 
-/// Compares two revisions. The second page is requested, because the first has the patch of every file, which GitHub
-/// can fail to compute. The first is read only if the host does not serve the second.
+/// Compares two revisions. The first page of a comparison has the patch of every file, which GitHub can fail to
+/// compute. This function therefore requests the second page, and reads the first only if the host does not serve the
+/// second.
 async fn compare<'a>(session: &Session, action: &'a Action, base: &str, head: &str) -> Result<Reply<'a>> {
     let path = format!("/compare/{}...{}?per_page=1", encode(base), encode(head));
     let reply = session.get(action, &format!("{path}&page=2")).await?;

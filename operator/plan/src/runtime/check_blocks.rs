@@ -9,8 +9,11 @@ use ashlar_diag::{Diag, DiagKind, Diags, Severity};
 use super::{ModuleValues, instance::conditions};
 use crate::model::{Check, CheckStatus, check_address};
 
-/// Evaluates the assertions of a check in one module instance. `data` is the result of reading its nested data source.
-/// An unknown assertion causes a warning and is evaluated again during apply.
+/// Evaluates the assertions of a check in one module instance. An unknown assertion causes a warning and is evaluated
+/// again during apply.
+///
+/// `data` is the result of reading the check's nested data source, if it has one. If that result is not a pass, it
+/// becomes the check's result, and no assertion is evaluated.
 pub fn evaluate(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>) -> (Check, Diags) {
     if let Some(failed) = data.filter(|check| check.status != CheckStatus::Pass) {
         return (failed.clone(), Diags::new());

@@ -45,7 +45,7 @@ static ENV: LazyLock<Arc<Env>> = LazyLock::new(|| {
     Arc::new(env)
 });
 
-/// The name of a variable and its fields. With no fields, any field may be selected.
+/// The name of a variable, and the names of its fields. If the list is empty, an expression may select any field.
 pub(crate) type Variable = (&'static str, &'static [&'static str]);
 
 /// A parsed and instrumented expression.
@@ -115,7 +115,8 @@ impl<'v> Evaluator<'v> {
         scope.set_variable_resolver(variables);
         let result = Value::resolve_val(&expression.tree, &scope);
 
-        // Check the limit again, because `||`, `&&` and `all` can discard the error of an operand.
+        // Exceeding the cost limit fails an operand, but `||`, `&&` and `all` can discard that error. The limit is
+        // therefore checked again.
         self.meter.check()?;
         let value = result.map_err(|error| EvaluationError::of_execution(error, &expression.source))?;
         match value.downcast_ref::<CelBool>() {

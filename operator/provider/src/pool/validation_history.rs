@@ -1,7 +1,8 @@
-//! Keeps the validation results of periodic checks after their processes have exited.
+//! Caches the results of providers' validation calls between drift checks, even after the provider processes have
+//! exited.
 //!
-//! Skipping a validation is safe because it changes nothing in a provider. Neither plugin SDK stores anything from it, and
-//! Terraform Stacks also configures a process that has not validated its configuration.
+//! A later drift check then skips those calls. This is safe because a validation changes nothing in a provider: neither
+//! plugin SDK stores anything from it. Terraform Stacks also configures provider processes without calling validation.
 
 use std::{collections::HashMap, sync::Arc, time::Duration};
 
@@ -12,10 +13,10 @@ use super::{PoolKey, ValidationCache};
 
 /// How long results are kept. A validator can depend on the date, for example to warn of an expired certificate.
 const MAX_AGE: Duration = Duration::from_secs(24 * 3600);
-/// The maximum total size of all caches. A result without warnings counts as one, and needs about 100 bytes.
+/// The maximum total size of all caches. The unit is one result without warnings, which needs about 100 bytes.
 const MAX_TOTAL_SIZE: usize = 200_000;
 
-/// A tenant and a program digest.
+/// A tenant, and the digest of a provider binary.
 type Owner = (Arc<str>, [u8; 32]);
 
 /// One cache of validation results for each tenant and provider binary.
@@ -23,14 +24,16 @@ type Owner = (Arc<str>, [u8; 32]);
 pub(crate) struct ValidationHistory(Mutex<HashMap<Owner, Entry>>);
 
 struct Entry {
-    /// The `inputs` of the checks that filled the cache. A check with other inputs replaces the entry.
+    /// Identifies the files, variables and environment of the drift checks that filled the cache. A check with other
+    /// inputs replaces the entry.
     inputs: Arc<str>,
     since: Instant,
     cache: Arc<ValidationCache>,
 }
 
 impl ValidationHistory {
-    /// Returns the cache of the tenant's earlier checks with these `inputs`, or else stores and returns a `new` one.
+    /// Returns the cache of the tenant's earlier checks with these `inputs`. If there is none, stores and returns the
+    /// cache that `new` supplies.
     pub(crate) fn get(
         &self,
         key: &PoolKey,

@@ -4,8 +4,8 @@
 //! creation can also be correct, because the `for_each` of the import may omit the instance. A new plan therefore has a
 //! marker which says that the blocks were evaluated, and an apply rejects a suspicious plan without the marker.
 //!
-//! The marker is stored among the function results, and only in plans that need it. The plan format and the digests of
-//! all other plans are therefore unchanged.
+//! A plan records the results of function calls, and the marker is stored as one more such result. Only plans that need
+//! the marker have it. The plan format and the digests of all other plans are therefore unchanged.
 
 use ashlar_config::{Import, Tree};
 use ashlar_diag::Diag;
@@ -37,8 +37,8 @@ pub(super) fn check_evaluated(plan: &Plan, tree: &Tree) -> Option<Diag> {
     Some(Diag::error("Saved plan ignores an import", detail).at(import.header))
 }
 
-/// Removes the imports of child modules. A deleted Workspace is destroyed with its last applied configuration, in which
-/// they may be invalid.
+/// Removes the imports of child modules. A deleted Workspace is destroyed with its last applied configuration. If the
+/// release that applied it ignored these imports, they may be invalid, and must not prevent the destroy.
 pub(super) fn discard(tree: &mut Tree) {
     for (_, member) in tree.members.iter_mut().filter(|(path, _)| !path.is_root()) {
         member.module.imports.clear();

@@ -1,4 +1,5 @@
-//! The addresses that a state file repeats. Each is parsed once, and its objects share the result.
+//! Caches the addresses that a state file repeats. Each address is parsed once, and all objects that use it share the
+//! result.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -52,7 +53,8 @@ impl<'a> AddressCache<'a> {
         Ok(addresses)
     }
 
-    /// Parses the address of a dependency. Module keys are allowed and dropped, because old releases wrote them.
+    /// Parses the address of a dependency. Old releases wrote instance keys in the module path, so such keys are
+    /// accepted and dropped. An instance key on the resource itself is invalid.
     fn resource(&mut self, text: String) -> Option<ConfigResource> {
         if let Some(known) = self.resources.get(&text) {
             return Some(known.clone());

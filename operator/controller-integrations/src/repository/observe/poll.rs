@@ -1,8 +1,10 @@
 //! Brings the PullRequests up to date with the Git host.
 //!
-//! A poll lists the open pull requests, updates those that are *tracked* because they have a PullRequest object, and
-//! creates objects for new ones. A *report* here is the host's description of one pull request. The *targets* are the
-//! Workspaces that the Repository previews, and a *place* is one of the `spec.pullRequests.maxOpen` slots.
+//! A pull request is *tracked* if it has a PullRequest object. A poll lists the open pull requests, updates the tracked
+//! ones, and creates objects for new ones.
+//!
+//! A *report* here is the host's description of one pull request. The *targets* are the Workspaces that the Repository
+//! previews. A *place* is one of the `spec.pullRequests.maxOpen` slots for pull requests that get previews.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -98,7 +100,8 @@ async fn poll(
     Ok(())
 }
 
-/// `report` is `None` if the pull request no longer exists.
+/// Updates a tracked pull request from its report. Removes its PullRequest if `report` is `None`, which means that the
+/// pull request no longer exists, or if it comes from a fork and forks are not allowed.
 async fn update_known(
     recorder: &Recorder<'_>,
     memory: &mut Memory,
@@ -119,6 +122,8 @@ async fn update_known(
         _ => store::remove(recorder.task, memory, number).await?,
     }
 
+    // The pull request was closed or has a new head, but the host may still show its commit status on the old head.
+    // Other pull requests with that head must therefore post their status again.
     if let Some(head) = head_before
         && open_head(memory).as_ref() != Some(&head)
     {
@@ -150,8 +155,9 @@ async fn add_new(
     Ok(excess)
 }
 
-/// Reads the reviews of each merged pull request that has none yet. If there is no such pull request, refreshes those that
-/// were read longest ago. An apply reads its reviews again in any case.
+/// Reads the reviews of the merged pull requests whose reviews can approve a plan and have never been read. If there
+/// are none, refreshes only the pull request whose reviews were read longest ago. This is enough, because the reviews
+/// are read again before an apply.
 async fn read_due_reviews(host: &Host, targets: &Targets, memory: &mut Memory) -> Result<(), HostError> {
     let requests = memory.requests.values_mut();
     let mut waiting: Vec<_> = requests
@@ -167,8 +173,8 @@ async fn read_due_reviews(host: &Host, targets: &Targets, memory: &mut Memory) -
     Ok(())
 }
 
-/// Returns the host's reports of the tracked pull requests. They are removed from the listing `open`, or requested
-/// individually if it lacks them. A report is `None` if the pull request no longer exists.
+/// Returns the host's reports of the tracked pull requests. Each report is moved out of the listing `open`, or
+/// requested individually if the listing lacks it. A report is `None` if the pull request no longer exists.
 async fn read_tracked(
     host: &Host,
     open: &mut BTreeMap<i64, Request>,
@@ -181,8 +187,8 @@ async fn read_tracked(
             continue;
         }
 
-        // The listing lacks this pull request. A listing can skip an entry that changes between two pages, so only the
-        // answer to an individual request closes it.
+        // The listing lacks this pull request, but a listing can skip an entry that changes between two pages. The pull
+        // request therefore counts as closed only after an individual query confirms it.
         let was_open = tracked.status.state == PullRequestState::Open;
         if !was_open && !may_be_merged(tracked) {
             continue;
@@ -203,7 +209,8 @@ async fn read_tracked(
     Ok(known)
 }
 
-/// Updates the default branch and the commits that no Workspace reports, as far as the `requests` depend on them.
+/// Updates the name of the default branch, and the latest commits of the *stalled* branches that `requests` target. A
+/// branch is stalled if a Workspace has stopped fetching it, so its commit must be read from the host.
 async fn read_branches(
     connection: &mut Connection,
     targets: &mut Targets,
@@ -215,7 +222,7 @@ async fn read_branches(
 
     let reported = requests.iter().find_map(|request| request.default_branch.clone());
     let mut default_branch = connection.default_branch.clone();
-    // Any other target can be the default branch under a new name.
+    // If a pull request targets a branch other than the known default, the default branch may have been renamed.
     let has_other_target = requests
         .iter()
         .any(|request| Some(&request.target_branch) != default_branch.as_ref());
@@ -265,7 +272,8 @@ fn select(
     let mut free = limit.saturating_sub(used_places);
     let total = requests.len();
     requests.retain(|request| {
-        // Half of the places are reserved for the repository's own branches.
+        // A fork is admitted only while more than half of the places are free. A pull request from the repository's own
+        // branches needs no free place to be tracked, and waits for one later.
         let is_admitted = capacity > 0 && (!request.fork || free > limit.div_ceil(2));
         if is_admitted {
             capacity -= 1;

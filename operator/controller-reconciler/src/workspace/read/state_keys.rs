@@ -1,7 +1,10 @@
 //! Reads the keys of an encrypted state from the Secret in the spec, and from the operator's copy.
 //!
-//! The reconciler and its runs encrypt with the keys in the spec, and use the copy to decrypt with earlier ones. Only a destroy
-//! writes with a key whose Secret is gone. A reader of another Workspace's outputs instead uses the keys that the state names.
+//! The reconciler and its runs encrypt with the keys in the Secret. The operator's copy also lets them decrypt data
+//! that was written with earlier keys. If the Secret is gone, only the destroy of a deleted Workspace may encrypt with
+//! the copy.
+//!
+//! Reading another Workspace's outputs works differently: it uses the keys that the other state names.
 
 use std::collections::BTreeMap;
 
@@ -44,8 +47,9 @@ pub(crate) async fn read(
     };
     let uid = workspace.uid().unwrap_or_default();
 
-    // The Workspace may use another Workspace's copy of the keys only if it may read their Secret. The Secret need not
-    // exist for that test, because the API server reports an absent Secret only to a client that may read it.
+    // The copy may have been created for another Workspace. This Workspace may then use it only if it may read the
+    // Secret that the keys came from. That Secret need not exist: the API server answers "not found" only to a client
+    // that may read it, and "forbidden" to any other.
     let is_permitted = objects
         .as_ref()
         .is_ok_and(|objects| objects.identity_error.is_none() && !objects.is_forbidden);
@@ -53,7 +57,7 @@ pub(crate) async fn read(
     let current = KeySet::of(encryption, &uid, objects);
     let is_deleted = workspace.metadata.deletion_timestamp.is_some();
 
-    // A copy from another installation cannot be opened, and is replaced.
+    // A copy that cannot be decrypted, such as one from another installation, counts as absent and is replaced later.
     let copy = match KeyCopy::new(client, &context.key, slot).load().await {
         Ok(None) if is_deleted && context.options.protects_namespaces => load_moved(context, slot).await,
         loaded => loaded.ok().flatten(),
@@ -72,7 +76,8 @@ pub(crate) async fn read(
                 ..StateKeys::default()
             });
         }
-        // Do not continue with the copy alone: no backup would have the key that decrypts the state.
+        // Do not continue with the copy alone. The state would be written with a key that only the operator has, so it
+        // could not be decrypted after a restore from a backup.
         (Err(cause), copy) => {
             let remedy = match copy {
                 Some(_) => " The operator has a copy of the earlier keys, so a new key also works.",

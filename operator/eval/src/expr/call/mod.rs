@@ -6,7 +6,8 @@
 //! - `special`: the functions that need unevaluated arguments, such as `try`
 //! - `templates`, `render`: the arguments of `templatefile` and `templatestring`, and the rendering of their text
 //! - `provider`: the functions of providers
-//! - `files`, `file_calls`: calling filesystem functions and reporting them to the run, and the state for this
+//! - `files`: calling filesystem functions, and reporting their results so that an apply can detect a changed file
+//! - `file_calls`: the state of those calls during one evaluation
 //! - `effects`: the log of file reads and impure calls, which decides what can be cached
 //!
 //! Behavior reference: HCL `FunctionCallExpr`.
@@ -64,8 +65,8 @@ impl Evaluator<'_> {
         };
 
         if result.is_none() && call.expand_last {
-            // If the list before `...` is unknown, the other arguments were not evaluated. Read the files that they
-            // name.
+            // If the list before `...` is unknown, the other arguments were not evaluated. Apply will evaluate them,
+            // and compare the files that they read with those from planning, so read those files now.
             self.read_early(expr, frame);
         }
         diags.extend(errors);
@@ -122,8 +123,9 @@ impl Evaluator<'_> {
                 self.file_calls.effects.add_unrepeatable();
                 call()
             }
-            // A call such as `yamldecode(file(path))` decodes a cached file only once, even if the expression for the
-            // path differs between instances. For any other string, `derive` just makes the call.
+            // If the argument is the cached content of a file, `derive` caches the result too. `yamldecode(file(path))`
+            // thus decodes the file only once, even if the expression for the path differs between instances. For any
+            // other string, `derive` just makes the call.
             (Purity::Pure, [arg]) if let Some(text) = arg.as_str() => {
                 let derivation = (builtin.name, arg.marks());
                 self.file_cache()
@@ -142,7 +144,8 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Whether the function exists in this scope. `type` exists only in a console, and `plantimestamp` only outside one.
+    /// Whether the function exists in this scope. `type` exists only in an expression console, as in `terraform
+    /// console`, and `plantimestamp` only outside one.
     fn is_available(&self, builtin: &Builtin) -> bool {
         let console = self.scope().is_some_and(|scope| scope.is_console());
         match builtin.name {

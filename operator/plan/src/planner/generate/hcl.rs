@@ -1,6 +1,6 @@
 //! Formats an imported object as the body of a resource block, without read-only attributes or sensitive values.
 //!
-//! The text enters plan digests, so its layout must not change.
+//! The text is hashed into plan digests, so its layout must not change.
 
 use std::{collections::BTreeMap, fmt::Write as _, sync::Arc};
 
@@ -156,9 +156,11 @@ impl Writer {
         self.line(level, format!("{key} = {}", first.lead));
         self.members(level + 1, first);
 
-        // The expression has several objects, as in `[{ ... }, [{ ... }]]`. Terraform's formatter indents such an object
-        // once more for each earlier object that has fewer enclosing lists than all objects after it. `shallower` holds
-        // the depths of those earlier objects.
+        // The expression can have several objects, as in `[{ ... }, [{ ... }]]`, and their indentation must match
+        // Terraform's formatter. An object's *depth* is the number of lists around it. Each earlier object adds one
+        // level of indentation, for as long as all objects that follow it are deeper. `shallower` holds the depths of
+        // those earlier objects. In the example, the depths are 1 and 2, so the members of the second object get one
+        // extra level.
         let mut shallower = Vec::new();
         for (previous, object) in outline.objects.iter().zip(&outline.objects[1..]) {
             shallower.retain(|depth| *depth < object.depth);

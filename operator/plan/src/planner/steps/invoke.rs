@@ -1,8 +1,10 @@
 //! The order between changes and the actions they trigger.
 //!
-//! A resource's `before` actions run in entry order before any of its instances changes, and its `after` actions run
-//! once all have changed. Dependents of the resource do not wait for the `after` actions.
-//! A resource that uses `on_failure`, a destroy event or `caller` has the order of `instance_actions` instead.
+//! A resource's `before` actions run before any of its instances changes, and its `after` actions run once all have
+//! changed. Both follow the order of their *entries*, the items in the `actions` lists of `action_trigger` blocks.
+//! Dependents of the resource do not wait for the `after` actions.
+//!
+//! If a resource uses `on_failure`, a destroy event or `caller`, `instance_actions` orders its actions instead.
 //!
 //! Behavior reference: Terraform `transform_action_trigger_config.go`.
 
@@ -43,7 +45,8 @@ pub(super) fn link(
         };
         let resource = caller.resource.resource.config();
         link_condition(graph, inputs, &resource, caller.block, &op);
-        // A caller has an `on_failure` setting exactly if `instance_actions` orders its invocation.
+        // `instance_actions` orders this invocation. The planner sets `on_failure` on exactly those callers, even if
+        // their block omits the argument.
         if caller.on_failure.is_some() {
             continue;
         }

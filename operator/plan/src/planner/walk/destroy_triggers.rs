@@ -1,11 +1,11 @@
 //! Plans the invocations for `before_destroy` and `after_destroy`.
 //!
 //! These are events of a resource's `action_trigger` block, which invokes `action` blocks when one of the resource's
-//! objects, the *caller*, is destroyed. A normal plan gets here from `action_triggers.rs`, and a destroy plan through
-//! [`plan_destroy_actions`].
+//! objects, the *caller*, is destroyed. Each item in the block's `actions` list is an *entry*. A normal plan gets here
+//! from `action_triggers.rs`, and a destroy plan through [`plan_destroy_actions`].
 //!
-//! Apply does not evaluate the configuration of such an action again, so it must be final in the plan. Making a
-//! destruction wait for new values would form cycles.
+//! The configuration of such an action must be final in the plan, because apply does not evaluate it again. To do so,
+//! the destruction would have to wait for new values, which would form dependency cycles.
 
 use std::{collections::HashSet, slice::from_ref, sync::Arc};
 
@@ -52,8 +52,11 @@ pub(crate) async fn plan_destroy_actions(engine: &Engine<'_>, results: &mut Walk
     }
 }
 
-/// Removes the invocations for destructions that were deferred after the walk. The later plan that destroys the object
-/// plans them again.
+/// Removes the invocations for destructions that were deferred after the graph walk. The later plan that destroys the
+/// object plans them again.
+///
+/// `unfinished` has the instances whose change is only partly applied. For `CreateThenDelete`, this means that the
+/// replacement is created but the old object is not destroyed yet.
 pub(crate) fn remove_deferred_actions(
     invocations: &mut Vec<Invocation>,
     changes: &[Change],
@@ -105,7 +108,8 @@ pub(super) async fn plan_destroy_entry(engine: &Engine<'_>, change: &Change, ind
     Visit::new(result, records)
 }
 
-/// Plans the action that `entry` names. It may be missing only if the object is deleted without a replacement.
+/// Plans the action that `entry` names. A missing action instance is an error, unless the object is deleted without a
+/// replacement. In that case, `omit` decides between an error and a warning.
 async fn plan_for_callers(
     engine: &Engine<'_>,
     change: &Change,

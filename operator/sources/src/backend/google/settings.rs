@@ -1,4 +1,4 @@
-//! Combines the arguments of the `gcs` backend with their variables and files. Sends no requests.
+//! Resolves the settings of the `gcs` backend from its arguments, environment variables and files. Sends no requests.
 
 use ashlar_net::address::Address;
 use ashlar_port::{GcsBackend, SecretString};
@@ -68,7 +68,7 @@ impl Settings<'_> {
         parse_url(&SecretString(url), "endpoint of the gcs backend")
     }
 
-    /// The credentials document, and the variable that supplied it.
+    /// The credentials in JSON, and the name of the environment variable that supplied them, if any.
     pub(super) fn credentials(&self) -> Result<Option<(Value, Option<String>)>> {
         let (text, variable) = match self.get("credentials") {
             Some(setting) if setting.value.starts_with('{') => (Some(setting.value), setting.variable),
@@ -124,8 +124,8 @@ impl Settings<'_> {
         Ok(headers)
     }
 
-    /// Reads the file that a setting names. Discards errors, because they quote the path, which may be a malformed
-    /// secret instead.
+    /// Reads the file that a setting names. The setting may be a malformed secret instead of a path. Errors quote the
+    /// path, so they are discarded.
     fn read_path(&self, Setting { value, variable }: &Setting) -> Option<String> {
         let looks_like_content =
             value.len() > MAX_PATH_BYTES || value.contains(['"', '\n']) || value.ends_with('=');

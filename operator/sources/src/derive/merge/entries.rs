@@ -26,8 +26,8 @@ pub(super) fn resolve(
     mut target: Listing,
     mut head: Listing,
 ) -> (BTreeMap<String, Resolution>, BTreeSet<String>) {
-    // Record the head's paths before renames are applied. Afterwards, the head itself can have a file and a directory with
-    // the same path, so its listing could no longer decide the collisions below.
+    // The head's paths decide the collisions between files and directories below. Record them before `align` applies
+    // the renames of both sides, because afterwards `head` itself can have a file and a directory at the same path.
     let head_paths: BTreeSet<String> = head.keys().cloned().collect();
     let mut conflicts = renames::align(&mut ancestor, &mut target, &mut head);
 
@@ -47,7 +47,8 @@ pub(super) fn resolve(
         }
     }
 
-    // One side can have a file where the other has a directory. The head's entries are then retained.
+    // A *collision* is a path at which one side has a file and the other has a directory. It is a conflict, and only
+    // the head's entries at or below that path are retained.
     let collisions: BTreeSet<String> = resolutions
         .keys()
         .filter(|path| has_directory(&resolutions, path))
@@ -92,7 +93,8 @@ fn resolve_path(versions: [Option<&Entry>; 3]) -> Result<Option<Resolution>, Con
     }))
 }
 
-/// The value of the side that changed it, or `None` if the sides changed it differently.
+/// Merges one value. Returns the changed value if one side changed it, or the common value if the sides agree. Returns
+/// `None` if the sides changed it differently.
 fn changed_side<T: PartialEq>([ancestor, target, head]: [T; 3]) -> Option<T> {
     if target == ancestor || target == head {
         Some(head)

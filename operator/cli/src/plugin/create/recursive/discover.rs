@@ -13,10 +13,11 @@ use crate::plugin::{
     generated::relative_path,
 };
 
-/// Directories whose modules are not deployed.
+/// Space-separated names of directories whose modules are not deployed.
 const EXAMPLES: &str = ".terraform .terragrunt-cache _examples examples fixtures node_modules samples test-fixtures \
     test_fixtures testdata";
-/// Directories whose modules are deployed only if they have a backend. `test` is also the name of many environments.
+/// Names of directories that usually hold examples, but can hold a real environment, such as `test`. Their modules are
+/// deployed only if they have a backend.
 const POSSIBLE_EXAMPLES: &str = "_example docs example fixture sample template templates test tests vendor";
 
 pub(super) enum Role {
@@ -29,7 +30,9 @@ pub(super) enum Role {
 /// The directories whose files other directories use.
 #[derive(Default)]
 struct Uses {
+    /// The directories that a `module` block calls.
     called: BTreeSet<String>,
+    /// The directories that contain the target of a symbolic link.
     linked: BTreeSet<String>,
 }
 
@@ -63,7 +66,8 @@ pub(super) fn discover(top: &Checkout) -> Vec<(Checkout, Role)> {
 /// `examples` does not skip everything.
 fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
     let is_below = |names: &str| path.split('/').any(|name| is_listed(names, name));
-    // A stack itself can be called `templates` or `tests`, but the subdirectories of such a directory are not stacks.
+    // A root module or unit can itself be called `templates` or `tests`, but the subdirectories of such a directory are
+    // always skipped.
     let is_in_collection = parent(path)
         .split('/')
         .any(|name| is_listed("templates tests", name));

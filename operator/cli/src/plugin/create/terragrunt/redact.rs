@@ -1,12 +1,13 @@
 //! Finds the withheld parts of a rendered string by matching it against its template.
 //!
-//! For example, the template `"https://${get_env("TOKEN")}@host"` shows that `abc` is the secret in `https://abc@host`.
+//! A value is *public* if it comes from committed files. Any other value may be a secret, so it is *withheld*. For
+//! example, the template `"https://${get_env("TOKEN")}@host"` shows that `abc` is the withheld part of
+//! `https://abc@host`. `generate` and `source` use the result to print the public parts of a string, instead of
+//! omitting all of it.
 //!
-//! The template becomes a regex with one group for each *piece*: a literal, a computed public value, or a withheld value. The
-//! match must be unambiguous, because otherwise a part of a secret could be taken for public text.
-//!
-//! A value is *public* if it comes from committed files. Any other value may be a secret, so it is *withheld*.
-//! `generate` and `source` use the result to print the public parts of a string, instead of omitting all of it.
+//! The template becomes a regex with one group for each *piece*. A piece is a literal, a withheld value, or a
+//! *computed* value, which is public but whose text only Terragrunt knows. The match must be unambiguous, because
+//! otherwise a part of a secret could be taken for public text.
 
 use std::ops::Range;
 
@@ -38,9 +39,10 @@ pub(super) fn split<'a>(text: &'a str, provenance: &Provenance) -> Option<Vec<Se
 /// How a conditional expression in the template is matched.
 #[derive(Clone, Copy, PartialEq)]
 enum Conditions {
-    /// Each result is matched piece by piece.
+    /// Each of the two branches is matched piece by piece.
     Expand,
-    /// A condition within one line counts as one withheld value, if a result has a withheld part.
+    /// The whole conditional counts as one withheld value, if a branch has a withheld part and neither branch has a
+    /// line break. Any other conditional is expanded.
     WithholdInline,
 }
 
@@ -52,9 +54,10 @@ fn align<'a>(text: &'a str, provenance: &Provenance, conditions: Conditions) -> 
         return Some(vec![Segment::Public(text)]);
     }
 
-    // A wrong match could attribute secret text to a computed piece, which is printed. Without computed pieces, only literals
-    // are printed, so a wrong match reveals nothing. It is then safe to retry with values of one line, and to accept an
-    // ambiguous match if it takes the same branches.
+    // A wrong match could attribute secret text to a computed piece, which is printed. Without computed pieces, only
+    // literals are printed, so a wrong match reveals nothing. Two relaxations are then safe:
+    // - Retry with the assumption that no value contains a line break.
+    // - Accept an ambiguous match, if both patterns take the same branch of every conditional.
     let has_computed = pieces.iter().any(|piece| matches!(piece, Piece::Computed));
     let modes: &[&str] = if has_computed {
         &[MULTI_LINE_VALUES]

@@ -1,13 +1,14 @@
 //! Keeps the outputs Secret and ConfigMap equal to the outputs in the state, independently of any run.
 //!
 //! These two are the *output objects*. They are written with the Workspace's ServiceAccount, and have two owners: the
-//! Workspace, and a Lease that is called the [`anchor`] of its state.
+//! Workspace, and a Lease that is called the [`anchor`] of its state. The anchor prevents their garbage collection when
+//! a deleted Workspace is still being destroyed, or is handing its state over to another Workspace.
 //!
 //! A Workspace does not overwrite an existing object unless it owns or can *adopt* it. It can adopt an object if:
 //!
 //! - the anchor of its state owns the object,
 //! - the object's annotation [`OUTPUTS_OF`] has the Workspace's name, or
-//! - only the anchor of an abandoned state owns the object.
+//! - the object's only owner is the anchor of another state, which no Workspace uses or is expected to take over.
 //!
 //! `data` computes the content. `handover` passes the objects from a deleted Workspace to its successor.
 
@@ -50,7 +51,7 @@ trait OutputObject:
     + Serialize
     + DeserializeOwned
 {
-    /// Follows the error if the ServiceAccount may not create the object.
+    /// Text that is appended to the error message if the ServiceAccount may not create the object.
     const FORBIDDEN_ADVICE: &str;
 }
 
@@ -170,7 +171,8 @@ async fn write_objects(
         secret.and(config_map)
     };
 
-    // A write that is based on an outdated copy fails, so the second attempt bypasses the cache.
+    // The first attempt reads the objects from the cache, and fails if they are outdated. The second attempt therefore
+    // bypasses the cache.
     if write_with(&context.cached_client).await.is_ok() {
         return Ok(());
     }
@@ -304,8 +306,9 @@ async fn create<K: OutputObject>(
 /// Writes an adopted object with the Workspace as its owner. Returns false if the ServiceAccount may not change the owners.
 ///
 /// With the admission plugin `OwnerReferencesPermissionEnforcement`, changing the owners needs the verb `delete`.
-/// Without that verb, the object keeps its owners. Its annotation or its anchor still permits later writes, and
-/// [`Anchor::attach`] adds the anchor to a Secret, so that the Secret outlasts its other owners.
+/// Without that verb, the object keeps its owners. The Workspace can still write it later, because the object's
+/// annotation or anchor permits adoption. For a Secret, [`Anchor::attach`] also adds the anchor as an owner, so that
+/// the Secret outlasts its other owners.
 async fn replace_as_owner<K: OutputObject>(
     api: &Api<K>,
     publication: &Publication<'_>,

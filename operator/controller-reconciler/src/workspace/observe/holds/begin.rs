@@ -1,8 +1,8 @@
 //! Creates [holds](super): the changes that need approval in every later plan.
 //!
-//! `new`, `of_everything` and `add` also serve the other modules of `holds`. This module itself has the holds of
-//! rejected plans and of cancelled runs. It finds the changes of a plan in `status.unappliedPlans`, which lists the
-//! *recent plans*.
+//! This module creates the holds of rejected plans and of cancelled runs. It finds the changes of a plan in
+//! `status.unappliedPlans`, which lists the *recent plans*. The other modules of `holds` create their holds with `new`,
+//! `of_everything` and `add`.
 
 use ashlar_api::{
     ApprovalDecision, ChangeSet, FLUX_REQUESTED_AT, Hold, REQUESTED_AT, Reason, Standing, UnappliedPlan,
@@ -82,7 +82,8 @@ pub(super) fn of_rejected_plan(
     reviews: &[Review],
     now: Timestamp,
 ) -> Option<Hold> {
-    // The rejection of a preview has a hold of its own, also if the Workspace's plan has the same digest.
+    // Ignore the rejections of a pull request's preview, even if the preview has this digest: `previews` creates their
+    // holds. The approval of a preview still counts, and can replace the same user's earlier rejection.
     let is_counted = |review: &&Review| {
         let is_of_preview = review.spec.pull_request.is_some();
         review.spec.digest == digest && (!is_of_preview || review.spec.decision == ApprovalDecision::Approve)
@@ -109,7 +110,8 @@ pub(super) fn rejections(status: &mut WorkspaceStatus, reviews: &[Review], now: 
 /// Adds the holds of rejections. If a change is already held, the time of its hold moves to the new rejection.
 pub(super) fn add_rejections(status: &mut WorkspaceStatus, holds: Vec<Hold>) {
     for hold in holds {
-        // Approvals from before a repeated rejection do not count either.
+        // Approvals from before the latest rejection do not count. Moving `since` forward also invalidates those that
+        // were given between the two rejections.
         for earlier in &mut status.holds {
             if earlier.reason == hold.reason
                 && earlier.since.0 < hold.since.0
@@ -151,8 +153,9 @@ fn cancelled(workspace: &Workspace, user: Option<&str>, changes: &ChangeSet, now
     }
 }
 
-/// Hashes the values of the annotations that request a reconcile. The hold of a cancellation stores them, and only a
-/// request with another value ends it. That also works after a restore has lost the status.
+/// Hashes the values of the annotations that request a reconcile. The hold of a cancellation stores these hashes, and
+/// ends when an annotation gets another value. The hold is also copied to the state, so this comparison still works
+/// after a restore from a backup has lost the status.
 pub(super) fn reconcile_requests(workspace: &Workspace) -> Vec<String> {
     let values = [REQUESTED_AT, FLUX_REQUESTED_AT]
         .into_iter()
@@ -162,8 +165,8 @@ pub(super) fn reconcile_requests(workspace: &Workspace) -> Vec<String> {
         .collect()
 }
 
-/// Lists the changes of a pending plan from an earlier release, and holds them if a user had cancelled their
-/// apply.
+/// Adds the pending plan to `status.unappliedPlans` if it is missing there, because an earlier release created it. If a
+/// user had cancelled the plan's apply, this also creates the hold of that cancellation.
 pub(super) fn after_upgrade(status: &mut WorkspaceStatus, workspace: &Workspace, now: Timestamp) {
     let Some(plan) = &status.plan else { return };
     if plan.standing != Standing::Pending || changes_of(status, &plan.digest).is_some() {

@@ -1,6 +1,9 @@
 //! Creates, updates and prunes Run objects.
 //!
-//! An apply is recorded before it starts, and a plan after it ends. The checks of a plan end later, and update its Run.
+//! An apply is recorded before it starts, and a plan after it ends. The PlanPolicy checks of a plan end later, and
+//! update its Run.
+//!
+//! An apply is *lost* if it ended without reporting a result. Its Run is then marked as interrupted.
 //!
 //! A failure to write a record does not stop the Workspace, so that an installation without the Run CRD, or a namespace at
 //! its quota, keeps working.
@@ -41,7 +44,7 @@ pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &Ru
     let workspace = &observed.workspace;
     let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
 
-    // Unlike those in the status, these results are authenticated.
+    // Take the results of checks from the observation, which has authenticated them, and not from the status.
     let checks = observed.observation.findings.checks.iter();
     let report = RunReport {
         started_at: Some(status_time(ashlar_clock::now())),
@@ -69,7 +72,7 @@ pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &Ru
         Err(error) => return log_failure(&error),
     };
 
-    // The approvals of the remaining Runs are kept.
+    // Prune the PlanApprovals too, except those for the plans of the remaining Runs and the new Run.
     let mut digests: Vec<_> = earlier
         .iter()
         .filter_map(|run| run.spec.digest.as_deref())
@@ -79,7 +82,7 @@ pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &Ru
         tracing::warn!(error, "failed to delete old PlanApprovals");
     }
 
-    // This run holds the lock, so no other one is in progress.
+    // This run holds the lock, so any earlier Run that is still reported as running is lost.
     for run in earlier {
         mark_lost(&api, run).await;
     }
@@ -108,7 +111,7 @@ pub(crate) async fn record(context: &Context, observed: &Observed) -> Result<(),
     };
     let Err(error) = written else { return Ok(()) };
 
-    // After a transient error, fail the reconcile. It is then repeated while the executor still has the result.
+    // After a transient error, fail the reconcile, so that it is retried while the executor still has the run's result.
     let is_recent = |time| observed.observation.now.duration_since(time) < RETRY_PERIOD;
     let is_transient = !matches!(&error, kube::Error::Api(status) if status.code < 500 && status.code != 429);
     if is_transient && run.transcript.finished_at.is_some_and(is_recent) {
@@ -155,7 +158,8 @@ async fn update_checks(
 /// Closes the Run of an apply that the `new` status no longer reports, and for which this replica has no result.
 pub(crate) async fn close_lost_apply(context: &Context, observed: &Observed, new: &WorkspaceStatus) {
     let api = api(context, &observed.workspace);
-    // An apply that is lost immediately after it starts never appears in the status.
+    // An apply that is lost immediately after it starts never appears in the status. Its Run therefore cannot be found
+    // by name below, and all Runs are examined instead.
     let outcome = observed.result().map(|result| &result.outcome);
     if matches!(
         outcome,
@@ -170,11 +174,11 @@ pub(crate) async fn close_lost_apply(context: &Context, observed: &Observed, new
     }
 
     let name_in = |status: &WorkspaceStatus| status.run.as_ref()?.name.clone();
-    let own = observed.run.as_ref().map(|run| run.info.object_name());
+    let local_name = observed.run.as_ref().map(|run| run.info.object_name());
     let Some(name) = observed.workspace.status.as_ref().and_then(name_in) else {
         return;
     };
-    let is_lost = own.as_ref() != Some(&name) && name_in(new).as_ref() != Some(&name);
+    let is_lost = local_name.as_ref() != Some(&name) && name_in(new).as_ref() != Some(&name);
     if is_lost && let Ok(run) = api.get(&name).await {
         mark_lost(&api, run).await;
     }
@@ -196,7 +200,8 @@ async fn mark_lost(api: &Api<Run>, run: Run) {
 /// apply that was never confirmed.
 async fn update(api: &Api<Run>, name: &str, version: Option<String>, report: RunReport) -> kube::Result<()> {
     let mut patch = json!({"status": report});
-    // A late result replaces all of a report that marked the run as lost.
+    // The Run may have been marked as lost before its real result arrived. A merge patch keeps the fields that it
+    // omits, so set these two even if they are null.
     patch["status"]["reason"] = json!(report.reason);
     patch["status"]["message"] = json!(report.message);
     if let Some(version) = version {
@@ -210,7 +215,8 @@ async fn update(api: &Api<Run>, name: &str, version: Option<String>, report: Run
     }
 }
 
-/// Prunes first, to stay within a quota. Returns the other Runs that remain.
+/// Deletes the Runs that exceed the history limit, and then creates `object`. This order stays within a resource quota.
+/// Returns the remaining Runs, without the new one.
 async fn prune_and_create(api: &Api<Run>, workspace: &Workspace, object: &Run) -> kube::Result<Vec<Run>> {
     let mut others = list(api, workspace).await?;
     others.retain(|other| other.metadata.name != object.metadata.name);

@@ -2,9 +2,10 @@
 //!
 //! They are one encrypted entry, which can be in two places:
 //!
-//! - Normally it is stored under the state's name and keys, so that it follows the state to the next Workspace.
-//! - It is in the Workspace's own plan store if an earlier release wrote it, or if the state has left a terminating
-//!   namespace. That entry takes precedence if both exist.
+//! - The *state's entry* is the normal place. It is stored under the state's name and keys, so that the next Workspace
+//!   that uses the state finds it.
+//! - The *own entry* is in the Workspace's own plan store. Earlier releases wrote it, and it is still written after the
+//!   state has left a terminating namespace. It takes precedence if both exist.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +25,7 @@ pub(super) struct KeptFiles {
     pub(super) files: Changes,
     /// Why the last apply could not keep all of its files.
     pub(super) warnings: Vec<String>,
-    /// The paths by which resources name the files that were not kept, or their directories.
+    /// The paths in resource attributes that refer to a file that was not kept, or to the directory of such a file.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) unkept: BTreeSet<String>,
 }
@@ -48,7 +49,8 @@ pub(super) async fn save(session: &RunSession, kept: &KeptFiles) -> Result<(), D
     replace(session, kept).await
 }
 
-/// Copies the files that an earlier release has kept to the state. The original remains for a rollback, until they change.
+/// Copies the own entry, which an earlier release wrote, to the state's entry. The own entry remains until the files
+/// change, so that the operator can be rolled back.
 pub(super) async fn migrate(session: &RunSession) {
     if let Err(diags) = copy_to_state(session).await {
         tracing::warn!(
@@ -76,7 +78,8 @@ async fn copy_to_state(session: &RunSession) -> Result<(), Diags> {
     write(&owned, STATE_ENTRY, &kept).await
 }
 
-/// Makes the files follow a state that its Workspace leaves behind, and end with it.
+/// Prepares the files for a state that outlives its Workspace. Copies them to the state's entry, and makes the state's
+/// Secret their owner, so that they are garbage collected with the state.
 pub(in crate::run) async fn release(session: &RunSession) {
     migrate(session).await;
 
@@ -100,7 +103,8 @@ fn of_state(session: &RunSession) -> Option<(&WorkspaceKeys, Slot)> {
     ))
 }
 
-/// Like [`of_state`], unless the state has left a terminating namespace, in which nothing can be created.
+/// Like [`of_state`], but returns `None` if the state has left a terminating namespace, because nothing can be created
+/// in that namespace.
 fn of_writable_state(session: &RunSession) -> Option<(&WorkspaceKeys, Slot)> {
     if session.workspace.relocation.is_some() {
         return None;
@@ -119,11 +123,12 @@ async fn load_own(session: &RunSession) -> Result<Option<KeptFiles>, Diags> {
         return Ok(kept);
     }
 
+    // The state has left a terminating namespace, but the entry may still be in that namespace.
     let stores = clients.map(|client| session.plans_in(client, &workspace.namespace));
     read(stores, &name).await
 }
 
-/// Reads an entry through the cache, and directly if that fails. A damaged entry has a warning and no files.
+/// Reads an entry through the cache, and directly if that fails. For a damaged entry, returns a warning and no files.
 async fn read([cached, uncached]: [PlanStore; 2], name: &str) -> Result<Option<KeptFiles>, Diags> {
     let bytes = match cached.load(name).await {
         Ok(None) => return Ok(None),
