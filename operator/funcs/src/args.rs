@@ -135,7 +135,8 @@ impl<'a> Args<'a> {
         let Some(budget) = self.context.budget() else {
             return Ok(());
         };
-        // The evaluator replaces this error with the budget's, and `try` cannot suppress it.
+        // The kind of this error does not matter: the evaluator replaces it with the error that the budget has
+        // recorded, which `try` cannot suppress.
         budget.check_time(expected).map_err(|_| FuncError::memory())
     }
 
@@ -160,7 +161,8 @@ impl<'a> Args<'a> {
             .map_err(|error| FuncError::from(error).at(index))
     }
 
-    /// An error for a first argument that is not in the given format. `reason` can quote the argument.
+    /// An error for a first argument that is not in the given format. `reason` may quote the argument, so it is omitted
+    /// if the argument is sensitive or ephemeral.
     pub(crate) fn malformed(&self, format: &str, reason: impl Display) -> FuncError {
         FuncError::call(match describe::placeholder(self.marks[0]) {
             Some(placeholder) => format!("invalid {format} {placeholder}"),

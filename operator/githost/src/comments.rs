@@ -109,7 +109,7 @@ pub(crate) async fn edit(session: &Session, number: i64, id: i64, text: &str) ->
     let reply = session.write(&action, method, &path, &body).await?;
 
     Ok(reply.optional::<WireComment>()?.map(|mut comment| {
-        // Gitea and GitLab keep the earlier time if the text is unchanged.
+        // Gitea and GitLab do not advance `updated_at` if the text is unchanged, so use the time of the response.
         comment.updated_at = comment.updated_at.max(reply.host_time());
         comment.into()
     }))

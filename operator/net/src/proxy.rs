@@ -1,7 +1,8 @@
 //! Selects the proxy for a URL from `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
 //!
-//! Providers read the same variables, so the rules are the ones that Go programs document. The matcher in `reqwest`
-//! lacks ports, `*.` prefixes and the loopback exemption, and does not report its decision for the address checks.
+//! Providers are Go programs and read the same variables, so this module follows the rules that Go documents. The
+//! matcher in `reqwest` does not support ports, `*.` prefixes or the loopback exemption. It also does not report
+//! whether it chose a proxy, which the checks of destination addresses need to know.
 
 use std::net::IpAddr;
 
@@ -61,9 +62,11 @@ impl Proxies {
 
 /// Returns the proxy for a Kubernetes API server, given the `cluster_url` and `proxy_url` of a `kube::Config`.
 ///
-/// `kube` reads `HTTPS_PROXY` into `proxy_url`, but does not apply `NO_PROXY` as `kubectl` does. A proxy that differs from
-/// that variable comes from the kubeconfig, and is returned unchanged. Otherwise, `NO_PROXY` applies, and the API server of
-/// the Pod's own cluster is contacted directly.
+/// `kube` copies `HTTPS_PROXY` into `proxy_url`, but unlike `kubectl` it ignores `NO_PROXY`. There are two cases:
+///
+/// - If `configured` is set and differs from `HTTPS_PROXY`, it comes from the kubeconfig, and is returned unchanged.
+/// - Otherwise the environment selects the proxy, and `NO_PROXY` applies. The API server of the Pod's own cluster is
+///   always contacted directly.
 pub fn kubernetes_proxy(cluster_url: &Uri, configured: Option<Uri>) -> Result<Option<Uri>> {
     select_for_cluster(&|name| std::env::var(name).ok(), cluster_url, configured)
 }

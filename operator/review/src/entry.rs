@@ -1,4 +1,4 @@
-//! The change of one object.
+//! One entry of a plan's diff, which describes the change of one object.
 
 use std::{iter, ops::Range};
 
@@ -16,13 +16,14 @@ pub struct Entry {
     pub address: String,
     /// The action that is hardest to undo. See [`Self::actions`].
     pub action: Action,
-    /// Absent for drift and invocations, and in a diff of an earlier release.
+    /// Why the change is planned. `None` for drift, for action invocations, and in a diff that an earlier release
+    /// wrote.
     pub cause: Option<ChangeCause>,
     /// Whether the object is imported, whatever the action.
     pub is_import: bool,
     /// Whether the object gets another address, whatever the action.
     pub is_move: bool,
-    /// The entry's part of the list's text.
+    /// The byte range of this entry in the text of its `ChangeList`.
     pub range: Range<usize>,
 }
 

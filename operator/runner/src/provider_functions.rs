@@ -29,7 +29,7 @@ impl fmt::Debug for ProviderFunctions {
 }
 
 impl ProviderFunctions {
-    /// Creates the caller of functions for one run. A call that is recorded in `expected` must return the same result again.
+    /// Creates the instance for one run. A call that is recorded in `expected` must return the same result again.
     /// Requires a Tokio runtime.
     pub(crate) fn new(providers: Arc<dyn Providers>, expected: FunctionResults) -> Arc<Self> {
         Arc::new(Self {

@@ -68,7 +68,7 @@ impl ProviderInputs {
         Self { graph, renewed }
     }
 
-    /// Like [`Self::new`], without the roots that depend on no data source.
+    /// Like [`Self::new`], but omits each root that does not depend on a data source that is read again.
     pub(crate) fn of_renewed(tree: &Tree, schemas: &Schemas, plan: &Plan, mut roots: Vec<Node>) -> Self {
         if roots.is_empty() || readable(plan).is_empty() {
             return Self::default();
@@ -99,7 +99,8 @@ impl ProviderInputs {
     }
 }
 
-/// The data sources that the plan has read. A destroy without a refresh reads none, and their objects may be gone.
+/// The data sources that the renewal may read: those that the plan has read. A destroy plan without a refresh has read
+/// none. The objects that they query may no longer exist, so the renewal does not read them either.
 fn readable(plan: &Plan) -> BTreeSet<ConfigResource> {
     if plan.options.mode == Mode::Destroy && !plan.options.refresh {
         return BTreeSet::new();
@@ -113,13 +114,15 @@ fn readable(plan: &Plan) -> BTreeSet<ConfigResource> {
 fn is_input(node: &Node, dependency: &Node, readable: &BTreeSet<ConfigResource>) -> bool {
     match (node, dependency) {
         (_, Node::Call(_)) => true,
-        // A resource that is neither opened nor read keeps its planned value, which needs only the instances of its module.
+        // The renewal opens ephemeral resources and reads the `readable` data sources. Any other resource keeps its
+        // planned value, so it needs only the expansion of its module, which the arm above selects.
         (Node::Resource(resource), _)
             if resource.resource.mode != ResourceMode::Ephemeral && !readable.contains(resource) =>
         {
             false
         }
-        // The value of a module is its outputs. Reading its other data sources could run their programs again.
+        // `Close` represents a whole module, whose value consists of its outputs. Skip the rest of the module, because
+        // reading an unrelated data source could run an external program again.
         (Node::Close(_), dependency) => matches!(dependency, Node::Output(..)),
         (_, Node::Variable(..) | Node::Local(..) | Node::Output(..) | Node::Close(_)) => true,
         (_, dependency) => matches!(dependency, Node::Resource(_) | Node::Provider(_)),

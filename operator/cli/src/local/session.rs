@@ -46,9 +46,10 @@ pub(crate) struct Session<'a> {
     identity: Identity,
 }
 
-/// A plan with its stored form, which is empty if it was not requested.
+/// A plan, and the inputs that are needed to save or apply it.
 pub(crate) struct PreparedPlan {
     pub(crate) plan: Plan,
+    /// The encoded plan. Empty if its `Purpose` needs no encoding.
     pub(crate) bytes: Vec<u8>,
     /// The digest, if it has been computed. See [`Session::digest`].
     pub(crate) digest: Option<String>,
@@ -57,7 +58,7 @@ pub(crate) struct PreparedPlan {
     pub(crate) sources: Sources,
 }
 
-/// The result of planning. Only the text of the plan has been printed.
+/// The result of planning. The text of the plan has already been printed, but the diagnostics have not.
 pub(crate) struct PlanResult {
     /// After an error, the plan is partial or absent.
     pub(crate) prepared: Option<PreparedPlan>,
@@ -66,7 +67,7 @@ pub(crate) struct PlanResult {
 }
 
 impl PlanResult {
-    /// Prints the diagnostics, after the plan in JSON mode. Fails if there is not even a partial plan.
+    /// Prints the diagnostics. In JSON mode, prints the plan first. Fails if there is not even a partial plan.
     pub(crate) fn print(self, printer: &Printer) -> anyhow::Result<PreparedPlan> {
         if printer.is_json()
             && let Some(prepared) = &self.prepared
@@ -349,8 +350,10 @@ impl<'a> Session<'a> {
         })
     }
 
-    /// Prints the text of a plan, except in JSON mode, while another thread computes its digest. Returns `None` if the plan has
-    /// nothing to apply or the thread fails. [`Self::digest`] then computes the digest if it is needed.
+    /// Prints the text of a plan, except in JSON mode, while another thread computes the plan's digest.
+    ///
+    /// Returns the digest, or `None` if the plan has nothing to apply or the thread fails. [`Self::digest`] computes a
+    /// missing digest on demand.
     fn print_and_hash(&self, plan: &Plan, schemas: &Schemas, last_begun: Option<&str>) -> Option<String> {
         let identity = &self.identity;
         std::thread::scope(|scope| {

@@ -1,7 +1,8 @@
 //! The operator's side of a transfer: redeems a ticket and sends its plan. A request without a genuine ticket causes no API request.
 //!
-//! The init container of a check's Pod calls this endpoint; [`super`] describes the protocol. A *ticket* permits one
-//! Pod to fetch one plan. To *redeem* it is to record that Pod's random ID on the Secret of the check's Job.
+//! The init container of a check's Pod calls this endpoint; [`super`] describes the protocol. An *attempt* is one Job
+//! of a check, and has a Secret with the same name. A *ticket* permits one Pod to fetch one plan. To *redeem* a ticket
+//! is to record that Pod's random ID on the attempt's Secret.
 
 use std::{sync::Arc, time::Duration};
 
@@ -135,7 +136,8 @@ impl Endpoint {
             }
         }
 
-        // The export is missing or corrupt. Delete a corrupt one, because only a missing export causes a new plan.
+        // The stored plan is missing or corrupt. The reconciler plans again only if it is missing, so delete a corrupt
+        // one.
         if store.contains(&claims.digest).await.map_err(failed)? {
             store.remove(&claims.digest).await.map_err(failed)?;
         }
@@ -148,7 +150,7 @@ fn unavailable(claims: &Claims, error: &str) -> Rejection {
     Rejection::Unavailable
 }
 
-/// A response body, which counts against the limit until it has been sent.
+/// A response body. It holds its permit, so the transfer counts against `MAX_TRANSFERS` until the body has been sent.
 struct Transfer {
     bytes: Vec<u8>,
     _permit: OwnedSemaphorePermit,

@@ -1,7 +1,8 @@
 //! Authenticates `status.source`, so that a user who can write the status cannot choose which files are planned.
 //!
-//! `status.source.seal` has two parts, separated by a dot. The first covers the fetched revision and the spec fields that
-//! selected it. The second covers only the module pins, which stay valid when the spec changes.
+//! `status.source.seal` has two MACs, separated by a dot. The first covers the fetched revision, the spec fields that
+//! selected it, and the *module pins*, which record the downloaded versions of remote modules. The second covers only
+//! the pins, so that they can still be verified after the spec changes.
 
 use ashlar_api::{ModulePin, SourceStatus};
 use ashlar_store::kube::WorkspaceKeys;
@@ -18,11 +19,11 @@ pub struct FetchedRevision {
     pub digest: String,
     /// A keyed hash of the bundle, which has only the files that a run can read.
     pub config_digest: String,
-    /// Whether a module's source or version depends on variables. If so, other values require another fetch.
+    /// Whether a module's source or version depends on variables. If so, changing a variable requires another fetch.
     pub depends_on_variables: bool,
 }
 
-/// What a fetch was requested for.
+/// The inputs that determine what a fetch downloads.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct SourceKey {
     /// The encoded spec fields that select the source.

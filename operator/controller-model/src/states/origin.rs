@@ -60,8 +60,11 @@ pub fn marker(workspace: &Workspace) -> String {
     format!("{}.{}", hash(&place), of(&workspace.spec))
 }
 
-/// Whether the Workspace has the [`HAS_STATE`] annotation, and it was written for this Workspace. If a user copies a
-/// manifest with the annotation, and changes both its name and its settings, the copy is a new environment.
+/// Whether the Workspace has a [`HAS_STATE`] annotation that was written for this Workspace. That annotation marks a
+/// Workspace that already manages objects, so that it does not create duplicates if its state is missing.
+///
+/// A user can copy a manifest together with the annotation. If the user changes both the name and the settings, the
+/// copy is a new environment, and the annotation does not count.
 pub fn has_own_marker(workspace: &Workspace) -> bool {
     let own = marker(workspace);
     let Some(found) = workspace.annotations().get(HAS_STATE) else {

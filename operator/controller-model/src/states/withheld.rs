@@ -30,7 +30,8 @@ impl NamedSecret {
     }
 }
 
-/// Adds the withheld outputs from the status, because a run in a read-only mode does not store them in the state.
+/// Adds the outputs that the status reports as withheld. The state can lack their names, because a run in a read-only
+/// mode does not write it. The status has no indexes, so all strings of an added output count as secret.
 pub fn with_reported(mut withheld: Withheld, reported: &[OutputStatus]) -> Withheld {
     for output in reported.iter().filter(|output| output.withheld) {
         withheld.entry(output.name.clone()).or_default();
@@ -51,7 +52,8 @@ pub fn secrets(value: &Value, positions: &[usize]) -> Vec<NamedSecret> {
         .collect()
 }
 
-/// The strings in a value, each with the innermost attribute name or key.
+/// The strings in a value, each named after the innermost attribute or map key that contains it. A string outside any
+/// attribute or key gets `name`.
 pub fn strings(name: &str, value: &Value) -> Vec<NamedSecret> {
     match value.data() {
         Data::String(text) => vec![NamedSecret::new(name, text)],

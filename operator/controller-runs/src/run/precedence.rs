@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 #[derive(Default)]
 pub struct Precedence(Mutex<Vec<Weak<Claim>>>);
 
-/// Registers a run as a user of a working directory until it is dropped.
+/// A run's use of a working directory. Dropping the claim releases the directory.
 pub(super) struct Claim {
     directory: PathBuf,
     /// The flag that stops the run, if it is a preview.
@@ -22,7 +22,7 @@ pub(super) struct Claim {
 }
 
 impl Precedence {
-    /// Claims a working directory for a run, and stops the preview that uses it.
+    /// Claims a working directory for a run that is not a preview, and stops any preview that uses the directory.
     pub(super) fn claim(&self, directory: &Path) -> Arc<Claim> {
         let mut claims = self.0.lock();
         stop_all(active(&claims).filter(|claim| claim.directory == directory));

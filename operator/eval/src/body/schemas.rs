@@ -52,8 +52,8 @@ pub(crate) fn rules_out_legacy_sdk(schema: &schema::Block) -> bool {
         || nested_blocks.any(|nested| rules_out_legacy_sdk(&nested.block))
 }
 
-/// Whether the legacy SDK can declare an attribute of this type. It has no objects, tuples or maps of objects, and a
-/// collection inside a collection can contain only primitives.
+/// Whether the legacy SDK can declare an attribute of this type. The type must not be an object, a tuple or a map of
+/// objects. If its elements are collections, they must contain only primitives.
 fn is_legacy_type(ty: &Type) -> bool {
     match (ty, ty.element()) {
         (Type::Tuple(_) | Type::Object(_), _) | (Type::Map(_), Some(Type::Object(_))) => false,

@@ -8,7 +8,7 @@ use std::cell::{Cell, RefCell};
 use ashlar_diag::{Diag, Diags};
 use ashlar_funcs::{Budget, FunctionContext, Timer};
 
-/// A result counts as one unit of work for each this many bytes.
+/// The number of bytes in a result that count as one unit of work.
 pub(super) const BYTES_PER_WORK_UNIT: u64 = 64;
 
 /// The amount of work between two reads of the clock.
@@ -17,7 +17,8 @@ pub(crate) const CLOCK_INTERVAL: u64 = 4096;
 /// The approximate size of a diagnostic, excluding its detail.
 const DIAGNOSTIC_BYTES: usize = 512;
 
-/// The counters and the pending errors of an evaluation. The templates that it renders share them.
+/// The counters and the pending errors of an evaluation. They are shared with any templates that the evaluation
+/// renders.
 #[derive(Default)]
 pub(super) struct Progress {
     /// The current nesting of expressions.

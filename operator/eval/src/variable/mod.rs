@@ -26,7 +26,7 @@ pub struct Variable {
     pub defaults: Option<Defaults>,
     /// How to parse a value that is supplied as text.
     pub parse: ParseMode,
-    /// The default, converted; `None` makes the variable required.
+    /// The default value, converted to the variable's type. `None` makes the variable required.
     pub default: Option<Value>,
     /// The `description` argument.
     pub description: Option<String>,
@@ -38,7 +38,8 @@ pub struct Variable {
     pub nullable: bool,
     /// Whether `const = true` is set, so that the value must be known while modules are loaded.
     pub constant: bool,
-    /// Whether `const = false` is set. In OpenTofu, all other variables can be used while modules are loaded.
+    /// Whether `const = false` is set explicitly. OpenTofu allows any variable without that setting to be used while
+    /// modules are loaded.
     pub never_constant: bool,
     /// The warning for callers that set this deprecated variable.
     pub deprecated: Option<String>,

@@ -1,8 +1,8 @@
 //! The object for which an action is invoked.
 //!
-//! An invocation stores that information in a [`Trigger`]. That type is part of the released API, so it cannot gain the
-//! fields and events that a [`Caller`] has in addition. The conversions in this file pack them into the upper bytes of
-//! [`Trigger::at`]. No other code or stored format uses that layout.
+//! A [`Caller`] describes that object, but an invocation stores a [`Trigger`], which has fewer fields and events.
+//! `Trigger` is part of the released API, so it cannot gain the missing ones. The conversions in this file therefore
+//! pack them into the upper bytes of [`Trigger::at`]. No other code or stored format uses that layout.
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_config::{LifecycleEvent, OnFailure, TriggerEvent};
@@ -23,9 +23,11 @@ pub struct Caller {
     pub event: Option<LifecycleEvent>,
     /// What happens if the action fails.
     ///
-    /// This field also records how the action is ordered. If a resource uses `on_failure`, a destroy event or `caller`,
-    /// its actions run as part of each object's change, and the field is set for all of its triggers. Otherwise it is
-    /// `None`, and the actions run before or after the changes of the whole resource.
+    /// This field also records when the action runs:
+    ///
+    /// - It is set for every trigger of a resource that uses `on_failure`, a destroy event or the `caller` symbol. The
+    ///   actions of such a resource run as part of each object's change.
+    /// - It is `None` for other resources, whose actions run before or after the changes of the whole resource.
     pub on_failure: Option<OnFailure>,
 }
 
@@ -61,7 +63,7 @@ impl Caller {
         self.event?.as_trigger_event()
     }
 
-    /// Describes the cause in a step. The text is part of the plan digest.
+    /// Describes the cause of the invocation, for a step of the plan. The text is part of the plan digest.
     pub(crate) fn describe(&self) -> String {
         let event = self.event.map_or("for", LifecycleEvent::keyword);
         let mut text = format!("{event} {}", self.resource);

@@ -4,7 +4,8 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_value::{Data, PathStep, Type, Value};
 
-/// Returns an attribute. That of a null object is null, and that of an unknown object is unknown.
+/// Returns an attribute of an object. The result is null if the object is null, and unknown if the object is unknown.
+/// `ty` supplies the type of such a result if the object does not.
 pub(super) fn attribute_of(object: &Value, name: &str, ty: impl FnOnce() -> Type) -> Value {
     let absent = |ty: Type| {
         if object.is_known() {

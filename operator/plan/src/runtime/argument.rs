@@ -1,7 +1,7 @@
 //! Validates the meta-arguments whose value decides what is planned, such as `count` or the `id` of an import.
 //!
-//! The code that uses an argument lists the defects that it rejects, with a message for each. For example, `count`
-//! rejects [`Defect::Negative`]. Only the first rule that the value violates is reported.
+//! The code that uses an argument lists its *rules*, each of which is a defect to reject and a message. For example,
+//! `count` rejects [`Defect::Negative`]. Only the first rule that the value violates is reported.
 
 use ashlar_diag::Diags;
 use ashlar_eval::{Scope, evaluate};
@@ -51,7 +51,8 @@ impl Argument {
         Self::new(evaluate(expr, scope), ty)
     }
 
-    /// Wraps the result of an evaluation, and converts it if a type is expected. Warnings alone are discarded.
+    /// Wraps the result of an evaluation, and converts it if a type is expected. If there are no errors, any warnings
+    /// are discarded.
     pub(crate) fn new((value, diags): (Value, Diags), ty: Option<&Type>) -> Result<Self, Diags> {
         if diags.has_errors() {
             return Err(diags);

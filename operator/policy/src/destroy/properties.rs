@@ -1,4 +1,5 @@
-//! Compares predictions with the real evaluator, for random rules and destroy plans. `ASHLAR_TEST_SEED` selects other cases.
+//! A property test: if `may_match_destroy` predicts that a rule cannot match, the real evaluator must find no match
+//! either. The rules and the destroy plans are random. `ASHLAR_TEST_SEED` selects other cases.
 
 use ashlar_api::{Approval, PlanPolicySpec};
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
@@ -13,8 +14,11 @@ const WORDS: [&str; 10] = [
     "app", "team", "aws_vpc", "create", "delete", "forget", "invoke", "managed", "Request", "",
 ];
 
-/// For each placeholder of the grammar, the templates that replace it. `$C` is a change, `$V` declares a loop variable for
-/// changes, and `$W` is a word. A few templates have the wrong type, or fail.
+/// The templates that can replace a placeholder in a random expression. A few have the wrong type, or fail.
+///
+/// - `$B` is a bool, `$N` a number, `$S` a string, `$T` a list of strings and `$L` a list of changes.
+/// - `expand` replaces the others itself: `$C` is the current change, `$V` declares a loop variable that becomes the
+///   current change, and `$W` is one of the `WORDS`.
 #[rustfmt::skip]
 fn templates(placeholder: char, is_leaf: bool) -> &'static [&'static str] {
     match (placeholder, is_leaf) {

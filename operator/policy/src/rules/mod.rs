@@ -23,7 +23,8 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// Collects the rules of these named policies, and the expressions of `approval` if its policy uses them.
+    /// Collects the rules of these PlanPolicies, which are given with their names. Includes `approval.auto_when` only
+    /// if the approval policy is `AutoWhen`.
     pub fn new<'a>(
         policies: impl IntoIterator<Item = (&'a str, &'a PlanPolicySpec)>,
         approval: &Approval,
@@ -86,7 +87,7 @@ impl Rules {
             .any(|(_, rule)| rule.effect == RuleEffect::RequireApproval && matches_every_plan(rule))
     }
 
-    /// The names of each `Deny` rule's policy and of the rule.
+    /// The policy name and the rule name of each `Deny` rule.
     pub fn deny_rules(&self) -> impl Iterator<Item = (&str, &str)> {
         self.policy_rules
             .iter()

@@ -4,9 +4,9 @@
 //!
 //! - The *final* result of a call is the one at the end of planning, after data sources have written their files. Every
 //!   call has one.
-//! - The *exact* result of a call is the one that an expression received. It is stored only where Terraform checks it. It
-//!   is not stored for a failed call, for an *early* call (whose result is not needed until an unknown value is known), or
-//!   in the OpenTofu dialect.
+//! - The *exact* result of a call is the one that an expression received. It is stored only for the calls that
+//!   Terraform checks too. That excludes failed calls, all calls in the OpenTofu dialect, and *early* calls. A call is
+//!   early if an unknown value makes the plan skip its expression, and the file is read only to detect a later edit.
 //!
 //! There are three checks:
 //!
@@ -59,8 +59,9 @@ pub struct FileResults {
 enum Phase {
     /// Holds each distinct call so far.
     Plan(Mutex<BTreeMap<Call, CallUsage>>),
-    /// Holds the interval between the plan and the apply, in Unix nanoseconds. A file with a timestamp in it was edited.
-    /// `None` if timestamps say nothing, because the apply runs in a copy of the directory, whose files are all new.
+    /// Holds the interval between the plan and the apply, in Unix nanoseconds. A file whose timestamp is in this
+    /// interval was edited after planning. `None` if the apply runs in a copy of the planned directory, because all
+    /// files in a copy have new timestamps.
     Apply(Option<Range<i64>>),
 }
 
@@ -142,8 +143,8 @@ impl FileResults {
             return results;
         };
 
-        // Only a saved local plan needs `local_files`, which detects files that change before the apply. A confined
-        // plan is stored with its files, and an unsaved plan is never applied.
+        // `local_files` detects files that change before the apply, so only a local plan that may be applied needs it.
+        // A *confined* run, which can read only its source, stores its files with the plan.
         let planned_at = (may_be_applied && !files.is_confined()).then(file_time_boundary);
 
         let mut sites = BTreeMap::new();

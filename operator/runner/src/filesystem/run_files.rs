@@ -1,7 +1,8 @@
 //! The files, time and randomness that functions can access during a run.
 //!
-//! A confined run reads nothing outside its source: each path is resolved and checked before it is opened, so neither
-//! `..` nor a symbolic link can escape. A local run can read any file, as in Terraform.
+//! A run of the operator is *confined*, which means that it reads nothing outside its source. Each path is resolved and
+//! checked before it is opened, so neither `..` nor a symbolic link can escape. A local run can read any file, as in
+//! Terraform.
 //!
 //! A confined run may receive only a part of its source, which its [`SourceView`] describes. A missing file may therefore
 //! exist in the source and only have been left out. A function reports a file as absent only if the view covers its path.
@@ -46,9 +47,11 @@ pub struct RunFiles {
     pub folder: PathBuf,
     /// Confines all reads to this directory, which contains `folder`. `None` in a local run.
     pub confines: Option<PathBuf>,
-    /// The parts of the source that are present in the `confines` directory. Empty means the whole source. Otherwise
-    /// this is an encoded [`SourceView`](crate::SourceView), or a list of directories outside which access fails with
-    /// an ordinary error.
+    /// The parts of the source that are present in the `confines` directory, in one of three forms:
+    ///
+    /// - An empty list means the whole source.
+    /// - An encoded [`SourceView`](crate::SourceView). Access to a part that was left out ends the run.
+    /// - A plain list of directories. Access outside them fails with an ordinary error, which `try` can catch.
     pub held: Vec<PathBuf>,
     /// The directory that `~` expands to.
     pub home: Option<PathBuf>,
@@ -56,8 +59,8 @@ pub struct RunFiles {
     pub plan_timestamp: String,
     /// Whether impure functions such as `timestamp()` and `uuid()` return known values, as they do during an apply.
     pub applying: bool,
-    /// The total size of the strings and collections that the run has created, in bytes. The limit applies only to
-    /// those that are still in use, which `budget` counts.
+    /// The total size in bytes of all strings and collections that the run has created. This total has no limit. The
+    /// memory limit applies only to the values that are still in use, which `budget` counts.
     pub made: Arc<AtomicUsize>,
     /// The evaluation limits of the run.
     pub budget: Arc<Budget>,
@@ -105,7 +108,7 @@ impl RunFiles {
         stays_inside(source_root, &full).then(|| clean_path(inner))
     }
 
-    /// Whether `held` is a plain list of directories, and not an encoded [`SourceView`], and none of them contains `path`.
+    /// Whether `path` is outside all directories in `held`. Always false unless `held` is a plain list of directories.
     fn is_outside_directories(&self, path: &str) -> bool {
         let is_listed = |inner: String| {
             let contains = |directory: &PathBuf| Path::new(&inner).starts_with(directory);
@@ -115,7 +118,8 @@ impl RunFiles {
         is_plain_list && !self.source_path(path).is_some_and(is_listed)
     }
 
-    /// Opens a file or directory. In a confined run, a link that appears after `resolve` has checked the path is an error.
+    /// Opens a file or directory. In a confined run, this fails if part of the path is replaced with a symbolic link
+    /// after `resolve` has checked it.
     fn open(&self, path: &str) -> Result<File, FileError> {
         let resolved = self.resolve(path)?;
         let Some(source_root) = &self.confines else {
@@ -169,7 +173,8 @@ impl RunFiles {
                     .skip(1)
                     .find_map(|directory| directory.canonicalize().ok());
                 let is_inside = existing_ancestor.is_some_and(|directory| directory.starts_with(&root));
-                // An entry that exists here is a dangling link, whose target may be outside.
+                // If the entry exists although `canonicalize` failed, it is a dangling link, whose target may be
+                // outside.
                 if is_inside && std::fs::symlink_metadata(&full).is_err() {
                     Err(FileError::Absent)
                 } else {

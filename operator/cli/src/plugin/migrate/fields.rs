@@ -1,4 +1,5 @@
-//! Tracks which fields of a `Terraform` object have been handled, so that none is dropped silently.
+//! Tracks which fields of a tofu-controller `Terraform` object the migration has handled, so that none is dropped
+//! silently.
 
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value as Json};

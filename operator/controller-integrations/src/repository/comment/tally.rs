@@ -20,7 +20,8 @@ const CAVEATS: [(Caveat, &str); 3] = [
     (Caveat::Removed, "; directory removed"),
 ];
 
-/// The message of the PullRequest's status and of the commit status. It drops names until it fits.
+/// The message of the PullRequest's status and of the commit status. If it would exceed `MAX_MESSAGE_CHARS`, the names
+/// of Workspaces are left out. As a last resort, the counts are truncated.
 pub(in crate::repository) fn summarize(
     workspaces: Vec<&WorkspacePreview>,
     omissions: &Omissions,
@@ -58,7 +59,7 @@ pub(in crate::repository) fn summarize(
     format!("{counted:.width$}{short_ending}")
 }
 
-/// The start of the message if no preview is affected.
+/// The start of the message if the pull request affects none of the previewed Workspaces.
 fn without_entries(omissions: &Omissions, following: Following) -> &'static str {
     match (following, omissions.is_empty()) {
         (Following::Target, true) => "No Workspace is affected",
@@ -155,7 +156,8 @@ pub(super) fn destroys(entry: &WorkspacePreview) -> usize {
         .max(entry.destructions.len())
 }
 
-/// The counts of the entries that [`affected`] returned. They contain no user text.
+/// Counts the entries that [`affected`] returned, such as "1 Workspace failed, 2 with changes". The result has no names
+/// or other text that a user controls.
 pub(super) fn headline(entries: &[&WorkspacePreview]) -> String {
     describe(entries, |_| String::new())
 }

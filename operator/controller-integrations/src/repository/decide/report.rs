@@ -1,9 +1,10 @@
 //! Decides when a pull request is reported on the Git host, and with which comment and commit statuses.
 //!
-//! Neither can approve a plan, because users with write access can forge them.
+//! Users with write access can forge a comment or a commit status, so neither can approve a plan.
 //!
-//! A *report* is the comment together with the commit statuses. The PullRequest's status stores hashes of what was last
-//! posted, and a part is posted again if its hash would differ. Each step of the task posts at most one report.
+//! A *report* is the comment together with the commit statuses. The PullRequest's status stores a hash of each of these
+//! two parts as it was last posted. A part is posted again if its hash has changed. Each step of the Repository's task
+//! posts at most one report.
 
 use std::time::Duration;
 
@@ -29,7 +30,8 @@ use crate::{
 /// How long work must be in progress before that is reported. Work that ends sooner is reported only by its result.
 const QUIET_PERIOD: Duration = Duration::from_secs(5);
 
-/// Adds the report that is due first to the decision, and the commit statuses that the merge queue lacks.
+/// Adds two things to the decision: the report that has been due the longest, and the commit statuses that the commits
+/// in GitHub's merge queue lack.
 pub(super) fn schedule(
     memory: &mut Memory,
     observed: &RepositoryObservation<'_>,
@@ -71,7 +73,10 @@ pub(super) fn schedule(
     }
 }
 
-/// Returns when to report an outdated pull request.
+/// Returns when to post the report of a pull request whose last report is outdated.
+///
+/// A result is reported immediately. Work in progress is reported after `QUIET_PERIOD`, unless the host still shows an
+/// outdated success. In every case, a pending retry delay must pass first.
 fn schedule_one(request: &mut TrackedRequest, now: Instant) -> Instant {
     request.report.progress_at = if !is_working(request) {
         None
@@ -107,11 +112,12 @@ fn is_working(request: &TrackedRequest) -> bool {
     }
 }
 
-/// Whether the host shows a success for another target, or for a plan that is no longer current.
+/// Whether the host shows a success for another target branch, or for a plan that is no longer current.
 fn has_outdated_success(request: &TrackedRequest) -> bool {
     let status = &request.status;
     let shows_success =
         request.is_open() && request.report.successful_head.as_ref() == Some(&status.head_commit);
+    // The hash is cleared when the posted statuses become invalid, for example because the target branch changed.
     let is_withdrawn = status.report.status_hash.is_none() || request.has_any_plan();
     shows_success && is_withdrawn && status.result != PreviewResult::Succeeded
 }
@@ -136,7 +142,7 @@ impl Reporter<'_> {
         let wanted = self.wanted(request);
         let is_posted = request.status.report.status_hash.as_ref() == Some(&wanted.hash);
 
-        // Without a comment, the status is what shows a plan to its reviewers.
+        // Without a comment, only the commit status shows a plan to its reviewers, so posting it publishes the plan.
         let must_publish = self.comment_mode() == CommentMode::None && has_unpublished_plan(request);
         (request.is_open() && (must_publish || !is_posted)).then_some(wanted)
     }
@@ -196,7 +202,8 @@ impl Reporter<'_> {
     }
 }
 
-/// A comment is created only if there is something to say. Once it may exist, it is kept current.
+/// Whether the pull request needs a comment. One is created only if there is something to report. If a comment exists,
+/// or an attempt to create one has started, it is always kept current.
 fn needs_comment(request: &TrackedRequest) -> bool {
     let status = &request.status;
     let may_exist = status.report.comment_id.is_some() || status.report.comment_claimed_at.is_some();
@@ -213,7 +220,8 @@ fn is_news(entry: &WorkspacePreview) -> bool {
             .is_some_and(|outcome| !matches!(outcome.phase, MergePhase::InProgress | MergePhase::UpToDate))
 }
 
-/// Identifies the content that a comment takes from Plan objects.
+/// The digests and checksums of the content that a comment takes from Plan objects. They represent that content in the
+/// comment's hash, so the objects need not be read to detect a change.
 fn content_ids(request: &TrackedRequest, mode: CommentMode) -> Vec<&String> {
     let mut ids = request.digests();
     if mode == CommentMode::Diff {
@@ -229,8 +237,9 @@ fn content_ids(request: &TrackedRequest, mode: CommentMode) -> Vec<&String> {
 
 /// Whether an open pull request has a plan without a time of publication.
 ///
-/// A review counts only if it is later than that time. A plan that returns after another, unreported result must
-/// therefore be posted again to get a new time, although the text of its report is unchanged.
+/// A review counts only if it is later than that time. Suppose that plan A is replaced by a result that is never
+/// reported, and then A returns. The text of the report is unchanged, but A has lost its time of publication. The
+/// report must be posted again to give A a new one.
 fn has_unpublished_plan(request: &TrackedRequest) -> bool {
     let mut plans = request.status.workspaces.iter().flat_map(|entry| &entry.plan);
     request.is_open() && plans.any(|plan| plan.published_at.is_none())

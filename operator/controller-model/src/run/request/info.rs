@@ -40,7 +40,7 @@ pub struct RunInfo {
     /// Set if the run is a preview of a proposed change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preview: Option<PreviewInfo>,
-    /// Whether this is a periodic check that no apply is waiting for.
+    /// Whether this is a periodic drift check that no apply is waiting for.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_low_priority: bool,
     /// The authors and the commit of a plan. The run's result adds the names of the changed inputs.
@@ -55,10 +55,15 @@ pub enum RunKind {
     Fetch(PlanKind),
     Plan(PlanKind, Cause),
     Apply(PlanKind),
+    /// Records that a user has checked the changes that an interrupted apply left with an unknown outcome.
     Settle,
+    /// Rewrites the state with the active encryption key.
     Reencrypt,
+    /// Stores the *holds* with the state. A hold lists changes that need approval in any later plan.
     StoreHolds,
+    /// Checks and updates the copy of the state in an outside backend.
     Replicate,
+    /// Releases the state of a deleted Workspace.
     Finalize,
 }
 
@@ -159,8 +164,8 @@ pub enum Precondition {
     /// For a plan: the spec has not changed, and no other replica has recorded a run. `fingerprint` is a hash of the
     /// generation and of the status fields that such a run would change.
     Unchanged { fingerprint: String },
-    /// For an apply: the gate still admits the plan with this digest, and the variables and environment in the
-    /// request, of which `values_hash` is a keyed hash, are current.
+    /// For an apply: the gate still admits the plan with this digest, and the request's variables and environment are
+    /// still current. `values_hash` is a keyed hash of those variables and that environment.
     Approved {
         digest: String,
         values_hash: Option<String>,
@@ -177,14 +182,16 @@ pub struct HandledAnnotations {
     pub requested_at: Option<String>,
     /// The value of the other of the two annotations that request a reconcile.
     pub other_requested_at: Option<String>,
+    /// The value of `ashlar.dev/settled`: the addresses of the interrupted changes that a user has resolved.
     pub settled: Option<String>,
     /// Set only while a new value of `ashlar.dev/upgradeProviders` is unhandled.
     pub provider_upgrade: Option<String>,
-    /// The value of `status.source.checkedFor` that a fetch establishes.
+    /// The value to store in `status.source.checkedFor` after a fetch.
     pub source_check: Option<String>,
-    /// The value of `status.plannedDependencies` that a plan establishes.
+    /// The value to store in `status.plannedDependencies` after a plan.
     pub dependencies: Option<String>,
-    /// The value of `status.replica.checkedFor` that a report about the replica establishes.
+    /// The value to store in `status.replica.checkedFor` if the run reports on the copy of the state in an outside
+    /// backend.
     pub replica_check: Option<String>,
 }
 

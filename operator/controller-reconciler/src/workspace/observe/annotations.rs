@@ -13,8 +13,9 @@ use kube::ResourceExt;
 
 /// The values of the two annotations that request a reconcile, Ashlar's and Flux's, as a run would record them.
 ///
-/// `requested_at` differs from `status.lastHandledReconcileAt` only if either annotation is new. `other_requested_at`
-/// has the value of the other annotation, so that it does not look new later.
+/// If an annotation has a new value, `requested_at` is that value. Otherwise it is the last handled value, or `None` if
+/// no annotation has that value any more. `other_requested_at` is the value of the other annotation, which is recorded
+/// so that it does not look new later.
 pub(crate) fn reconcile_request(workspace: &Workspace, status: &WorkspaceStatus) -> HandledAnnotations {
     let values: Vec<_> = [REQUESTED_AT, FLUX_REQUESTED_AT]
         .into_iter()
@@ -23,8 +24,6 @@ pub(crate) fn reconcile_request(workspace: &Workspace, status: &WorkspaceStatus)
     let last_handled = status.last_handled_reconcile_at.as_ref();
     let other_handled = status.other_handled_reconcile_at.as_ref();
 
-    // Prefer a value that no run has handled. Otherwise keep the last handled one, while an annotation has
-    // it.
     let is_new = |value: &&String| Some(*value) != last_handled && Some(*value) != other_handled;
     let new = values.iter().copied().find(is_new);
     let unchanged = last_handled.filter(|last| values.contains(last));

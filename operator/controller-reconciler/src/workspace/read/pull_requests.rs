@@ -1,7 +1,7 @@
 //! Reads what the gate needs to know about pull requests.
 //!
-//! The Git host is asked only about a pending plan: if it relies on a pull request's approval or reviews, or has deletions
-//! that no preview showed.
+//! The Git host is queried only for a pending plan, and only in two cases: the plan relies on the approval or reviews
+//! of a pull request, or the plan has deletions that no preview showed.
 //!
 //! A PlanApproval that was given for a preview counts for the Workspace's own plan only if the pull request is merged
 //! and was not reverted. Otherwise `read` *disqualifies* it, which records why it does not count.
@@ -38,7 +38,9 @@ use crate::{
     workspace::context::{Context, HostReader},
 };
 
-/// Reads the PullRequests, if they can matter, and disqualifies the approvals that do not count.
+/// Reads the PullRequests, if they can affect the gate, and disqualifies the approvals that do not count.
+///
+/// `reviews` are the Workspace's PlanApprovals, not the reviews on the Git host.
 pub(crate) async fn read(
     context: &Context,
     client: &Client,
@@ -97,7 +99,8 @@ pub(crate) async fn read(
         let is_needed = |name: &String| counts_reviews || reviewed.contains(name);
         check_history(host, &mut merged, &plan.digest, commit_of(revision), is_needed).await;
 
-        // A replacement without a new commit, such as a rotation, cannot come from a merge.
+        // Only a new revision can contain a foreign merge. Without one, a deletion has another cause, such as the
+        // scheduled rotation of a key.
         let is_new_revision = synced_revision(workspace) != Some(revision);
         let changes = change_set::of_status(plan);
         if guards_deletions
@@ -113,7 +116,8 @@ pub(crate) async fn read(
     Ok(merged)
 }
 
-/// The names of the PullRequests whose rejected previews are held. A hold outlasts the deletion of its PlanApproval.
+/// The names of the PullRequests whose rejected previews have left a *hold*, which makes later plans with the same
+/// changes need approval. A hold remains after its PlanApproval is deleted.
 fn held_requests(workspace: &Workspace) -> Vec<String> {
     let holds = workspace.status.iter().flat_map(|status| &status.holds);
     holds
@@ -160,20 +164,21 @@ async fn find_foreign_merge(
         Ok(Some(false)) => ForeignMerge::Absent,
         Ok(Some(true)) => ForeignMerge::Found,
         Ok(None) => ForeignMerge::Unknown("The search for such a merge has not finished.".to_owned()),
-        // Without an answer, only the cluster can rule out such a merge.
+        // The host did not answer. Assume that there is no such merge only if the objects in the cluster rule it out.
         Err(error) if has_other_targets(context, client, workspace).await? => ForeignMerge::Unknown(error),
         Err(_) => ForeignMerge::Absent,
     })
 }
 
-/// The numbers of the `merged` pull requests that succeeded with the Workspace's preview of their last commit and target.
+/// The numbers of the `merged` pull requests that had a successful preview by this Workspace, for their last commit and
+/// their final target branch.
 fn previewed_requests(merged: &[PullRequest], workspace: &Workspace) -> Vec<i64> {
     use PreviewPhase::{NoChanges, Planned, Unaffected};
 
     let name = workspace.name_any();
     let settings = workspace.spec.pull_requests.as_ref();
-    // The overall result is not updated at the merge, so it can describe an earlier commit or target. In that case the
-    // Workspace's entry has become pending, so both are tested.
+    // `status.result` is not updated at the merge, so it can describe an earlier commit or target branch. In that case
+    // the Workspace's entry has become pending, so the entry's phase is tested too.
     let is_previewed = |status: &PullRequestStatus| {
         status.result == PreviewResult::Succeeded
             && entry(status, &name)
@@ -187,9 +192,11 @@ fn previewed_requests(merged: &[PullRequest], workspace: &Workspace) -> Vec<i64>
     previewed.map(|object| object.spec.number).collect()
 }
 
-/// Marks the approvals of a pull request as lapsed, unless the host confirms that its merge was not reverted before `commit`.
+/// Marks a merged pull request as *lapsed*, so that its approvals and reviews do not count, unless the host confirms
+/// that no commit up to `commit` has reverted it.
 ///
-/// A digest recurs if a merge is reverted and its change is repeated, and the Workspace may have fetched neither step.
+/// Equal digests do not prove that. For example, a merge is reverted, and a later commit makes the same change again.
+/// The plan then has the approved digest, and the Workspace may never have fetched the revert.
 async fn check_history(
     host: &dyn HostReader,
     merged: &mut MergedRequests,
@@ -224,9 +231,11 @@ async fn check_history(
     }
 }
 
-/// Whether a commit can have a successful status for a branch that the Workspace does not follow, as far as the cluster
-/// shows. That is so if the Repository has a pull request that this Workspace has not previewed, or if another
-/// Workspace follows another of its branches.
+/// Whether the objects in the cluster suggest that a commit can have a successful status for a branch that the
+/// Workspace does not follow. There are two signs:
+///
+/// - The Repository has a pull request that this Workspace has not previewed.
+/// - Another Workspace follows a different branch of the Repository.
 async fn has_other_targets(
     context: &Context,
     client: &Client,
@@ -235,7 +244,7 @@ async fn has_other_targets(
     let WorkspaceRef { namespace, name, .. } = WorkspaceRef::of(workspace);
     let is_unseen = |_: &str, status: &PullRequestStatus| match entry(status, &name) {
         None => status.report.status_hash.is_some(),
-        // It was merged before any preview, which can follow a change of the target.
+        // The pull request was merged before its first preview. That can happen just after its target branch changed.
         Some(entry) => {
             status.state == PullRequestState::Merged
                 && entry.plans().next().is_none()
@@ -294,7 +303,8 @@ pub(crate) async fn missing_repository(context: &Context, workspace: &Workspace)
     matches!(api.get_opt(name).await, Ok(None)).then(|| name.clone())
 }
 
-/// Replaces the recorded reviews with the host's current ones. If the host does not answer, none remain.
+/// Reads the reviews of the pull request in `counted` from the Git host again, and replaces the recorded ones. If the
+/// host does not answer, the pull request is left without reviews.
 pub(crate) async fn read_again(context: &Context, merged: &mut MergedRequests, counted: &RunReviews) {
     let Some(reader) = &context.options.host_reader else {
         return;

@@ -1,4 +1,5 @@
-//! Derives the conditions, the obstacles and the approval state from a decision. Repeating a decision changes nothing.
+//! Derives the conditions, the obstacles and the approval state from a decision. Describing the same decision again
+//! leaves the status unchanged.
 
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -39,7 +40,7 @@ use crate::{
 
 const RETAIN_ADVICE: &str =
     "To delete the Workspace without destroying its resources, set spec.deletionPolicy to Retain.";
-/// How much of an obstacle's message remains if it is shortened for the advice that follows it.
+/// A message is truncated to leave space for the advice that follows it, but never below this many bytes.
 const MIN_CAUSE_BYTES: usize = 150;
 
 /// Updates the conditions, `status.approval`, `status.obstacles` and `status.delays`.
@@ -116,7 +117,8 @@ fn update_obstacles(
     }
 }
 
-/// Whether this is a periodic poll or plan, which leaves `Ready` unchanged unless it finds something.
+/// Whether the decision is a periodic poll of the source or a drift check. These leave `Ready` unchanged unless they
+/// find a change.
 fn is_routine(observed: &Observation, decision: &Decision) -> bool {
     match decision {
         Decision::Fetch(_) => observed
@@ -257,8 +259,8 @@ fn still_desired(assessment: &Assessment) -> Option<&Obstacle> {
     obstacles.find(|obstacle| obstacle.reason == Reason::StillDesired)
 }
 
-/// Whether uncertain changes are the only obstacle at the gate. They are then reported with their own reason, because a
-/// user should resolve them instead of approving.
+/// Whether the only obstacle at the gate is *uncertain changes*: those that an interrupted apply left with an unknown
+/// outcome. They are reported with their own reason, because a user should resolve them instead of approving the plan.
 fn has_only_uncertain_changes(assessment: &Assessment) -> bool {
     assessment
         .at_gate()
@@ -284,7 +286,7 @@ fn approval_reason(observed: &Observation, assessment: &Assessment) -> Reason {
         return Reason::DigestRefused;
     }
 
-    // A rule remains the reason after its own requirement is met.
+    // A PlanPolicy rule that requires approval remains the reason, even after that rule has enough approvals.
     let rules = &observed.findings.rules;
     if rules.iter().any(|rule| rule.requirement.is_some()) {
         return Reason::PolicyRequiresApproval;
@@ -293,6 +295,7 @@ fn approval_reason(observed: &Observation, assessment: &Assessment) -> Reason {
     let Some(first) = assessment.at_gate() else {
         return Reason::DigestRefused;
     };
+    // Prefer an *ordinary* reason, which comes from the approval policy or a rule, to the reason of a safeguard.
     let ordinary = assessment
         .obstacles
         .iter()
@@ -414,7 +417,8 @@ fn is_plan_failure(reason: Reason) -> bool {
 
 /// Sets `Applied`. The module `applied` has already made it false if the last apply did not succeed.
 fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: &WorkspaceStatus) {
-    // Only an apply has this reason. The others in `status.lastFailure` can also be those of a plan.
+    // `ApplyFailed` is the only reason in `status.lastFailure` that always refers to an apply. The other reasons can
+    // also come from a plan.
     if let Some((Reason::ApplyFailed, message)) = last_failure(status) {
         return conditions.set(APPLIED, False, Reason::ApplyFailed, message);
     }
@@ -462,8 +466,8 @@ fn describe_replica(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
 
 /// Sets `StillDesired` if there is evidence that a GitOps tool still wants the deleted Workspace.
 ///
-/// The condition outlasts its evidence, until the tool shows that the Workspace was removed.
-/// `SuccessorEvidence::Earlier` relies on that.
+/// The condition stays after the evidence has disappeared, until the tool shows that it no longer wants the Workspace.
+/// `SuccessorEvidence::Earlier` relies on that to remember that there was evidence.
 fn describe_intent(conditions: &mut Conditions<'_>, observed: &Observation) {
     match &observed.intent {
         Intent::Desired(evidence) => {
@@ -484,9 +488,11 @@ fn record_evidence(status: &mut WorkspaceStatus, observed: &Observation) {
     Bookkeeping::update(status, |facts| facts.evidence = evidence);
 }
 
-/// Sets `AwaitingPrune` while the Workspace waits for its own Application to prune the owner of a state.
+/// Sets `AwaitingPrune` while this Workspace waits for its own Argo CD Application to prune another Workspace, which
+/// still owns a state.
 ///
-/// The health check of Argo CD counts a Workspace with this condition as healthy, so that the sync reaches the prune.
+/// A sync prunes only after its resources are healthy, so the sync and this Workspace would wait for each other. To
+/// prevent that deadlock, Argo CD's health check counts a Workspace with this condition as healthy.
 fn describe_prune(conditions: &mut Conditions<'_>, decision: &Decision, observed: &Observation) {
     let waits =
         decision.waits_for(Reason::AwaitingHandover) || decision.waits_for(Reason::DependencyNotReady);

@@ -1,19 +1,22 @@
-//! Keeps a suspension that a user has requested until a user ends it.
+//! Keeps a Workspace suspended until a user resumes it.
 //!
 //! A user suspends a Workspace by setting `spec.suspend`. If a GitOps tool manages the Workspace, its next sync can
 //! remove or overwrite that field, and would resume the Workspace by accident. This module detects that, and keeps the
 //! suspension.
 //!
 //! A suspension's *record* is an annotation that says who suspended the Workspace and why. The operator copies the
-//! record to a condition, which outlasts a replacement of the object. At a deletion, it also copies it to the state.
+//! record to a condition, which survives if a sync replaces the whole object. When the Workspace is deleted, the
+//! operator also stores the record with the state, so that the state's next Workspace inherits the suspension.
 //!
-//! `verdict` uses `managedFields` to determine whether a user or a sync has changed `spec.suspend`. For that, it needs
-//! the *marker*, an annotation that lists the syncs that the operator has already seen.
+//! `verdict` uses `managedFields` to determine whether a user or a sync has changed `spec.suspend`. A sync leaves
+//! *traces*, such as the time of its write. The *marker* is an annotation that lists the traces that the operator has
+//! already seen, so a trace that the marker lacks reveals a new sync.
 //!
 //! Restoring `spec.suspend` is the operator's only write to a spec. A sync can leave the field false, so other code must call
 //! `Workspace::is_suspended` instead of reading it.
 //!
-//! Every write is conditional on the resource version. Their order ensures that an interruption leaves the Workspace suspended.
+//! Every write is conditional on the resource version. The writes are ordered so that an interruption between them
+//! leaves the Workspace suspended.
 
 pub(super) mod verdict;
 
@@ -39,9 +42,10 @@ use crate::cluster::events::Notice;
 /// The resolution of the times in `managedFields`.
 const TIME_RESOLUTION: Duration = Duration::from_secs(1);
 
-/// Records, restores or ends a suspension, and updates `workspace`. It does not wait for `status::publish`, which a run can postpone.
+/// Records, restores or ends a suspension, and updates `workspace`. This writes the status itself, because a run can
+/// postpone the usual write by `status::publish`.
 ///
-/// Returns the delay after which the reconcile must be repeated, if the marker cannot be completed yet.
+/// If the marker is still provisional (see `complete_marker`), returns the delay after which to reconcile again.
 pub(super) async fn update(
     context: &Context,
     workspace: &mut Workspace,
@@ -53,7 +57,8 @@ pub(super) async fn update(
             set_condition(context, workspace, None).await?;
 
             let marker_key = verdict::marker_key(&workspace.metadata);
-            // Resuming fetches the source, even if removing the record is the only edit and the generation is the same.
+            // Resuming must fetch the source. A user can resume by only removing the record, which does not change the
+            // generation, so `CHECK_SOURCE` requests the fetch explicitly.
             let annotations = json!({SUSPENSION: null, marker_key: null, CHECK_SOURCE: ashlar_clock::now()});
             let edit = json!({"metadata": {"annotations": annotations}});
             patch(context, workspace, edit).await?;
@@ -76,8 +81,8 @@ pub(super) async fn retain(
     let stored_marker = workspace.annotations().get(&key);
     let lacks_marker = stored_marker != Some(&marker) && stored_marker != Some(&provisional);
     let lacks_record = !workspace.annotations().contains_key(SUSPENSION);
-    // Restore only a field that a sync has removed. If the manifest sets it to `false`, Argo CD's self-heal would
-    // revert every write. A field that the manifest omits does not count as drift.
+    // Restore `spec.suspend` only if a sync has removed it, because Argo CD ignores a field that the manifest omits. If
+    // the manifest sets the field to `false`, Argo CD's self-heal would revert every write.
     let lacks_field = !workspace.spec.suspend && !suspension.is_overridden;
 
     if lacks_record || lacks_field || lacks_marker {
@@ -116,7 +121,11 @@ fn restoration_notice(workspace: &Workspace, suspension: &Suspension) -> Notice 
     Notice::warning(reason, format!("{} {cause} {advice}", suspension.message()))
 }
 
-/// Replaces a provisional marker once the traces in it are a second old, so that the next sync has a later time.
+/// Replaces the provisional marker with the final one, or returns how long to wait before that is safe.
+///
+/// The times in `managedFields` have whole seconds, so a second sync within the same second leaves no new trace. The
+/// *provisional* marker therefore says that a sync may remove `spec.suspend` without a trace. It is replaced once its
+/// traces are a second old, because any further sync then has a later time.
 ///
 /// This process measures that second from when it first saw the traces, so clocks need not agree.
 async fn complete_marker(

@@ -1,7 +1,8 @@
 //! Collects the files of a bundle from the source cache.
 //!
-//! A *bundle* is the set of files that a run receives. A *package* is one download: the source itself, or a remote module.
-//! The packages of modules are *mounted* at paths below the root module, so a bundle always holds them completely.
+//! A *bundle* is the set of files that a run receives. A *package* is one download: the source itself, or a remote
+//! module. Each package is *mounted* at a path in the bundle. Remote modules are mounted below the root module's
+//! directory. A bundle includes that directory, and therefore includes their whole packages.
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -39,14 +40,17 @@ pub(super) struct Mount {
     pub(super) path: String,
     /// The directory of the package in the source cache.
     pub(super) content: PathBuf,
-    /// Whether the package is known to have no omitted entries.
+    /// Whether every entry of the download is known to have been unpacked into `content`.
     pub(super) is_complete: bool,
+    /// The package's *footprint*: the paths that have been read or looked for. A later revision that is equal at these
+    /// paths need not be loaded again.
     pub(super) reads: Reads,
 }
 
 /// The innermost package that contains `path`, and the path inside it.
 ///
-/// This adds the path to the package's footprint (see `footprint`), so the caller must read no more of it than `depth`.
+/// This records `path` and `depth` in the package's footprint. The caller must not read deeper than `depth`, or a
+/// change to the additional files would go unnoticed.
 pub(super) fn find_mount<'m, 'p>(
     mounts: &'m [Mount],
     path: &'p str,
@@ -91,7 +95,8 @@ pub(super) fn module_paths<'a>(children: impl Iterator<Item = &'a Arc<str>>, roo
     directories.chain([clean(root)]).collect()
 }
 
-/// Reads the files that `view` contains and those in `matches`, including the packages that are mounted below them.
+/// Reads the files that `view` contains, including those of the packages that are mounted below its paths. Also reads
+/// `matches`, the files that the view's `fileset` patterns have found.
 pub(super) fn collect(
     mounts: &[Mount],
     view: &SourceView,
@@ -104,7 +109,7 @@ pub(super) fn collect(
 
     let starts: BTreeSet<&str> = view.paths().map(known_prefix).collect();
     for start in &starts {
-        // A path below another one is read with it.
+        // Skip a path whose ancestor is in `starts` too, because reading the ancestor includes it.
         let mut ancestors = parents(start).chain((*start != ".").then_some("."));
         if ancestors.any(|ancestor| starts.contains(ancestor)) {
             continue;
@@ -141,7 +146,9 @@ struct Collector<'a> {
     bundle: Bundle,
     /// Files with equal content share one allocation.
     contents: HashSet<Arc<[u8]>>,
+    /// The total size of the files, counting equal contents once.
     distinct_bytes: u64,
+    /// The total size of the files, counting every copy.
     expanded_bytes: u64,
 }
 

@@ -1,8 +1,8 @@
-//! The first attempt of a periodic check, with provider processes that other Workspaces use too.
+//! The first attempt of a periodic drift check, which uses provider processes that are shared with other Workspaces.
 //!
-//! Such a process has seen other Workspaces' data and lacks this one's files. The attempt therefore yields one
-//! bit: whether nothing has changed. Its plan, diagnostics and refreshed state are discarded. Unless nothing has
-//! changed, the check then plans as usual, with the Workspace's *private* processes.
+//! A shared process has seen other Workspaces' data, and lacks this Workspace's files. The attempt therefore reports
+//! only whether everything is unchanged. Its plan, diagnostics and refreshed state are discarded. If the attempt finds
+//! a change or fails, the drift check plans again with the Workspace's own, *private* processes.
 
 use std::time::Duration;
 
@@ -42,7 +42,8 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
         return false;
     }
 
-    // Workspaces with the same identity form a group, which shares processes.
+    // Workspaces whose providers act with the same identity form a *group*. Only the members of a group share
+    // processes.
     let identity = Identity {
         namespace: &session.workspace.namespace,
         account: session.settings.service_account.as_ref(),
@@ -92,7 +93,8 @@ pub(super) fn record_private_plan(session: &RunSession, plan: &Plan) {
     }
 }
 
-/// A `check` block that fails, or whose data source does, only causes a warning.
+/// Whether none of the plan's conditions has failed. A failure in a `check` block, or in its data source, is only a
+/// warning, so a successful plan can still have one.
 fn conditions_pass(plan: &Plan) -> bool {
     let mut checks = plan.checks.values();
     checks.all(|check| !matches!(check.status, CheckStatus::Fail | CheckStatus::Error))
@@ -100,7 +102,8 @@ fn conditions_pass(plan: &Plan) -> bool {
 
 /// Whether a plan shows that nothing has changed: it has no changes, drift or failing conditions, and nothing to save.
 ///
-/// Data sources may differ if nothing else does. Every plan reads them again, and many name the current session or time.
+/// A difference in a data source alone does not count. Every plan reads the data sources again, and many of them return
+/// the current session or time.
 fn is_unchanged(mut plan: Plan) -> bool {
     if plan.wants_approval() || !plan.is_complete() || !plan.drift.is_empty() || !conditions_pass(&plan) {
         return false;

@@ -3,13 +3,16 @@
 //! Reading every object is slow, but a plan that is based on outdated stored values would be wrong. This mode reads
 //! only the objects that can affect the plan:
 //!
-//! 1. The walk reads the objects that change, and uses the stored values of all others.
+//! 1. The walk of the graph reads the objects that change, and uses the stored values of all others.
 //! 2. `trace` finds the objects that the changes refer to. The plan's digest also covers the other instances of their
-//!    resources, so `groups` adds samples of those.
-//! 3. These objects are read concurrently, before the providers are closed. Usually they equal their stored values,
-//!    which confirms the plan.
+//!    resources. `groups` therefore divides the unread instances of each resource into *groups*, whose members have the
+//!    same null and empty attributes. From a group without a referenced object, it picks one member, the *sample*.
+//! 3. The referenced objects and the samples are read concurrently, before the providers are closed. Usually they equal
+//!    their stored values, which confirms the plan.
 //! 4. An object that differs is *outdated*. The walk is then repeated, and reads the outdated objects before it uses
 //!    them.
+//!
+//! If this cannot confirm the plan, the caller must create a *full plan*, which reads every object.
 
 mod edges;
 mod groups;
@@ -55,7 +58,8 @@ pub(super) async fn plan(runner: &WalkRunner<'_>, inputs: &GraphInputs<'_>) -> R
     };
     let mut results = runner.run_and_close(&engine, work).await?;
 
-    // A provider that defers one object may defer the read of any other, and the digest lists all deferrals.
+    // If a provider has deferred one object, it might also defer an object that was not read. The digest lists all
+    // deferrals, so only a full plan can compute it.
     results.reads.needs_full_plan |= !engine.deferrals.lock().is_empty();
     Ok(ScheduledWalk { results, schedule })
 }
@@ -65,7 +69,7 @@ pub(super) fn needs_another_walk(results: &WalkResults, walks: usize) -> bool {
     !results.reads.outdated.is_empty() && !is_unusable(results) && walks < MAX_WALKS
 }
 
-/// Summarizes the last walk, which has no results if it failed without a partial plan.
+/// Summarizes the last walk. `scheduled` is `None` if that walk failed without a partial plan.
 pub(super) fn report(scheduled: Option<&ScheduledWalk>) -> RefreshReport {
     let Some(ScheduledWalk { results, .. }) = scheduled else {
         return RefreshReport {
@@ -98,7 +102,8 @@ enum Comparison {
     Missing,
 }
 
-/// Reads the objects that the changes refer to and the samples of the other groups, and records those that are outdated.
+/// Reads the objects that the changes refer to, and one sample of each group without such an object. Records which
+/// objects are outdated.
 async fn read_referenced(
     runner: &WalkRunner<'_>,
     inputs: &GraphInputs<'_>,
@@ -131,8 +136,9 @@ async fn read_referenced(
                 Comparison::Same => continue,
                 Comparison::Metadata => {}
                 Comparison::Normalized => is_group_outdated = true,
-                // A sample that differs stands for its whole group. A referenced object does not yet: if the next walk
-                // finds that it has drifted, a full plan follows, and reading the group would have been wasted.
+                // If a sample differs, its whole group counts as outdated. If a referenced object differs, only that
+                // object does. The next walk may find that the object has drifted, which requires a full plan. Reading
+                // the rest of its group would then be wasted.
                 Comparison::Different => is_group_outdated |= group.referenced.is_empty(),
                 Comparison::Missing => results.reads.needs_full_plan = true,
             }

@@ -1,4 +1,6 @@
-//! Dependencies are applied first, and destroyed last. A Workspace that is in sync keeps checking for drift.
+//! Orders Workspaces by their dependencies. An apply waits until the Workspace's dependencies are ready, and a destroy
+//! waits for its dependents. These obstacles delay only changes, so a Workspace that is in sync keeps checking for
+//! drift.
 
 use ashlar_api::{PlanKind, Reason, Remover};
 use ashlar_controller_model::reporting::message::join_truncated;
@@ -39,7 +41,7 @@ fn awaits_dependency(observed: &Observation, cause: &str) -> Obstacle {
     let remedy = "Resolve what the dependency is waiting for. If it does not exist, create it or correct the \
                   reference.";
 
-    // A dependency in another shard triggers no event, so it is polled.
+    // A dependency that another shard of the operator manages triggers no watch event here, so it is polled.
     wait(Reason::DependencyNotReady, message, Poll::Retry).remedy(Remover::Dependency, remedy)
 }
 

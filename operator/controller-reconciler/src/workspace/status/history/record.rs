@@ -60,7 +60,8 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
     Some(object)
 }
 
-/// The record of a finished plan run, if it failed or found changes other than those of the `previous` plan.
+/// Builds the Run object for a finished plan run. Returns `None` unless the run failed, or its plan has pending changes
+/// and a different digest than the `previous` plan.
 pub fn finished_plan(run: &Run, previous: Option<&PlanStatus>) -> Option<ashlar_api::Run> {
     let is_new = |plan: &PlanStatus| previous.is_none_or(|previous| previous.digest != plan.digest);
     let plan = match &run.result()?.outcome {
@@ -108,18 +109,18 @@ pub(super) fn report(run: &Run) -> RunReport {
         omitted_lines: api_int(transcript.omitted()),
         steps: transcript.timeline.steps.clone(),
         omitted_steps: Some(transcript.timeline.omitted).filter(|count| *count > 0),
-        // A report without checks leaves the recorded ones in place.
+        // An empty list does not overwrite the check results that the Run object already has.
         checks: Vec::new(),
     }
 }
 
-/// The results in `status` that belong to the plan with this digest.
+/// The check results in `status` that belong to the plan with this digest.
 pub(super) fn checks(status: &WorkspaceStatus, digest: &str) -> Vec<RunCheck> {
     let results = status.checks.iter().filter(|result| result.digest == digest);
     results.map(RunCheck::from).collect()
 }
 
-/// The report of an apply whose replica ended without reporting a result.
+/// The report of an apply whose operator replica stopped without reporting a result.
 pub(super) fn lost(last: RunReport) -> RunReport {
     RunReport {
         outcome: RunOutcome::Interrupted,

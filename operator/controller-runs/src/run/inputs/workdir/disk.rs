@@ -1,4 +1,5 @@
-//! Writes, scans and removes directory trees. Providers control what a scan finds, so it is bounded and follows no link.
+//! Writes, scans and removes directory trees. Providers can create arbitrary files in a tree, so a scan has size limits
+//! and never follows a symbolic link.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -116,7 +117,8 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
                 return Err(ScanError::TooMany);
             }
 
-            // Read one extra byte to detect a file that is both modified and too large.
+            // An unchanged file does not count against the limit, so read enough to compare it with `before`. The extra
+            // byte reveals a file that is longer than both its earlier size and the remaining limit.
             let longest = remaining.max(before.map_or(0, Entry::size)) + 1;
             let Some(entry) = read(&directory, name, longest).map_err(|error| unreadable(&path, error))?
             else {
@@ -145,7 +147,8 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
     })
 }
 
-/// Lists up to `count` entries below those of `paths` that are directories, and skips unreadable ones.
+/// Recursively lists the entries of the directories among `paths`, up to `count` in total. Skips unreadable
+/// directories.
 pub(crate) fn list_below<'a>(
     top: &Path,
     paths: impl Iterator<Item = &'a String>,
@@ -176,7 +179,8 @@ pub(crate) fn list_below<'a>(
     found
 }
 
-/// Reads the files and links at `paths`, and skips those that are unreadable or no longer fit. Also returns whether all fit.
+/// Reads the files and links at `paths`, up to `limit` bytes and `count` entries in total. Skips an entry that is
+/// unreadable or would exceed a limit. The returned flag is false if a limit caused an entry to be skipped.
 pub(crate) fn read_files<'a>(
     top: &Path,
     paths: impl Iterator<Item = &'a String>,
@@ -209,6 +213,7 @@ pub(crate) fn read_files<'a>(
 
 /// Whether `path` is a file or link with a content that it does not have in `initial`.
 pub(crate) fn is_written(top: &Path, path: &str, initial: &Snapshot) -> bool {
+    // The limit is the initial size, so a file that does not fit has grown.
     let size = initial.0.get(path).map_or(0, Entry::size);
     let (file, fits) = read_files(top, [path.to_owned()].iter(), size, 1);
     !fits || file.new_contents(initial).count() > 0
@@ -242,7 +247,8 @@ fn read(directory: &File, name: &str, longest: u64) -> io::Result<Option<Entry>>
 pub fn remove(top: &Path) {
     let removed = fs::remove_dir_all(top).or_else(|error| match error.kind() {
         io::ErrorKind::NotFound => Ok(()),
-        // Root needs no permissions, and must not change modes along paths that another user controls.
+        // Root skips this step. It can remove read-only directories anyway, and must not change modes along paths that
+        // another user controls.
         io::ErrorKind::PermissionDenied if !rustix::process::geteuid().is_root() => {
             make_writable(top).and_then(|()| fs::remove_dir_all(top))
         }

@@ -31,6 +31,8 @@ pub(super) fn with_advice(
         bundle.files.keys().chain(&bundle.other_files).cloned().collect()
     });
 
+    // The warning about an unused `backend` or `cloud` block advises migrating its state. Omit it if the Workspace
+    // already has a state, ignores other states, or has a backend.
     let has_state = !stored.state.lineage.is_empty();
     if has_state || session.settings.ignore_external || session.settings.backend.is_some() {
         diags = without_migration_advice(diags);
@@ -48,7 +50,7 @@ pub(super) fn with_advice(
     diags
 }
 
-/// Recognizes the kubernetes provider's error for a custom resource whose definition does not exist.
+/// Adds a hint about `spec.plan.allowDeferral` to the kubernetes provider's error for a missing CRD.
 fn suggest_deferral(mut diag: Diag) -> Diag {
     if diag.summary.contains("CRD may not be installed") {
         let hint = "If this configuration creates the CRD, set spec.plan.allowDeferral to true.";
@@ -65,7 +67,8 @@ pub(super) fn is_undeclared_import(diags: &Diags) -> bool {
 
 /// The error of a plan that failed with `diags`.
 pub(super) fn failure(params: &PlanParams, diags: &Diags, message: String) -> RunError {
-    // The missing inputs of a deleted Workspace can come back, so its errors are never permanent.
+    // `InvalidConfiguration` is permanent, whereas `PlanFailed` is retried. A deleted Workspace uses its last applied
+    // configuration because inputs are missing. They can be restored, so its errors are always retried.
     let reason = match params.configuration {
         Configuration::Current(_) => classify(diags),
         Configuration::LastApplied(_) => Reason::PlanFailed,
@@ -87,6 +90,7 @@ pub(super) fn storage_failure(error: &dyn Display, redactor: &Redactor, sources:
 /// An error from a provider carries the address of a resource or provider configuration. A language error has
 /// only a source position, except for a dependency cycle, which has neither.
 fn classify(diags: &Diags) -> Reason {
+    // Other runs left too little memory, so a retry can succeed.
     if diags.iter().any(is_memory_shortage) {
         return Reason::PlanFailed;
     }

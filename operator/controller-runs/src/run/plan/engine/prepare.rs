@@ -1,8 +1,11 @@
 //! Loads the configuration and variables of a plan, from the current inputs or from the last applied plan.
 //!
-//! A Workspace that is being deleted uses the last applied plan if its inputs are gone or invalid. That
-//! configuration may lack *destroy settings* that were added later, such as `prevent_destroy`, `destroy = false`
-//! or a destroy event. The destroy then stops instead of ignoring them.
+//! A Workspace that is being deleted uses the configuration of its last applied plan if its inputs are gone or invalid.
+//! That configuration may lack *destroy settings* that were added later, such as `prevent_destroy`, `destroy = false`
+//! or an action with a destroy event. The destroy then fails instead of ignoring them.
+//!
+//! The later settings are known from the newest source and from the *baseline*, which is a record that earlier runs
+//! have stored with the state.
 
 use std::sync::Arc;
 
@@ -38,7 +41,7 @@ use crate::run::{
 /// A configuration in the form that the runner takes.
 pub(crate) struct Prepared {
     pub(crate) bundle: Bundle,
-    /// The loaded configuration. If a stored one does not load, the engine reports why.
+    /// The loaded configuration. `None` if a stored configuration has errors, which the engine then reports.
     pub(crate) tree: Option<Tree>,
     pub(crate) tree_sources: Sources,
     pub(crate) files: Files,
@@ -100,7 +103,8 @@ pub(crate) async fn prepare(
     Err(invalid.error)
 }
 
-/// The destroy settings of a source and, if it is valid, a resource that it protects with `prevent_destroy`.
+/// Returns the destroy settings of a source. If the source is valid, also returns the address of one resource in the
+/// state that it protects with `prevent_destroy`.
 pub(crate) fn inspect(
     session: &RunSession,
     bundle: Bundle,
@@ -127,7 +131,8 @@ pub(crate) fn resources(state: &State) -> impl Iterator<Item = ConfigResource> {
 
 /// The resources whose objects a destroy would delete.
 ///
-/// OpenTofu stores `destroy = false` with an object, and follows it in any configuration.
+/// OpenTofu records `destroy = false` on the object in the state. Such an object is never deleted, whichever
+/// configuration is used.
 fn destroyed(state: &State, dialect: Dialect) -> impl Iterator<Item = ConfigResource> {
     let objects = state
         .objects()
@@ -242,16 +247,19 @@ async fn from_stored_plan(
         &mut tree_sources,
     );
 
-    // The destroy must not ignore a setting that a later configuration has added.
+    // The destroy must not ignore a setting that a later configuration has added. `later` collects the identifiers of
+    // the settings in those configurations.
     let state = &recovered.state;
     let baseline = StateRecord::read(recovered).baseline;
     check_protection(session, &baseline, &tree, state)?;
     let mut later = baseline.destroy_settings;
     if let Some(latest) = latest {
-        // The mentions in text that did not load describe an earlier source, so those of the newest one replace them.
+        // If a source does not load, its text is searched for *mentions* of destroy settings instead. The mentions in
+        // the baseline come from an earlier source, so the settings of the newest source replace them.
         later.retain(|id| text::setting(id).is_none());
         later.extend(latest);
     }
+    // Finds a mention in `later` that the text of the last applied configuration does not have.
     let unloaded_setting = || {
         let known = text::mentions(&bundle, plan.config.clone(), dialect);
         let setting = later.difference(&known).find_map(|id| text::setting(id))?;
@@ -269,8 +277,8 @@ async fn from_stored_plan(
         return Err(RunError::failed(Reason::PlanFailed, message));
     }
 
-    // The destroy may ignore this configuration's `prevent_destroy` if the baseline shows that a later one removed it.
-    // Earlier releases recorded no baseline, so an empty one shows nothing.
+    // The destroy may ignore this configuration's `prevent_destroy` if the baseline shows that a later configuration
+    // removed it. Earlier releases recorded no baseline, so an empty baseline is no evidence of a removal.
     let has_baseline = !baseline.providers.is_empty();
     let is_unprotected = has_baseline
         && baseline.protected.is_none()

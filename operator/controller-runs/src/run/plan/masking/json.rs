@@ -57,7 +57,8 @@ fn mask_change(change: &mut Json) {
         *importing = json!({});
     }
 
-    // Mask a value both before and after the change if either is sensitive, because they are often equal.
+    // If a value is sensitive on one side of the change, mask it on both sides, because the other side often has the
+    // same value.
     for sensitive in [
         change["before_sensitive"].clone(),
         change["after_sensitive"].clone(),

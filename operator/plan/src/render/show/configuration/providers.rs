@@ -1,7 +1,8 @@
 //! The `provider_config` object of a JSON plan, keyed by `[MODULE:]NAME[.ALIAS]`.
 //!
-//! Each module binds local names to providers. A binding either refers to a configuration of the parent module or
-//! has an entry of its own. Behavior reference: Terraform `command/jsonconfig/config.go`.
+//! A *binding* associates a local name in a module, such as `aws` or `aws.west`, with a provider. A binding either
+//! inherits a configuration from the parent module, or has its own *entry* in `provider_config`. Behavior reference:
+//! Terraform `command/jsonconfig/config.go`.
 
 use std::collections::BTreeMap;
 
@@ -15,17 +16,22 @@ use crate::Schemas;
 /// The provider configurations of all modules.
 #[derive(Default)]
 pub(super) struct Providers {
-    /// For each key, the provider and the key of the entry that it resolves to.
+    /// For the key of each binding: its provider, and the key of the entry that it uses.
     resolved: BTreeMap<String, (Provider, String)>,
     entries: BTreeMap<String, Json>,
 }
 
 /// The declaration that introduces a local name.
 enum Binding<'t> {
+    /// The module uses the provider without declaring it.
     Implied,
+    /// An entry of `required_providers`.
     Required,
+    /// One of the `configuration_aliases` of the provider with this name.
     Alias(&'t str),
+    /// The `providers` argument of the module call. Holds the name in the parent module.
     Passed(&'t LocalProvider),
+    /// A `provider` block.
     Block(&'t LocalProvider, &'t ProviderBlock),
 }
 
