@@ -121,7 +121,8 @@ impl<'a> ApplyContext<'a> {
 
     /// Whether a stop request, a storage failure or an exceeded limit forbids new changes.
     pub(crate) fn is_halted(&self) -> bool {
-        // No expression can be evaluated after a limit is exceeded, so a replacement would delete without creating.
+        // No expression can be evaluated after a limit is exceeded. If the apply continued, a replacement could delete
+        // the old object, and then fail to evaluate the arguments of the new one.
         let is_exceeded = |budget: &Budget| budget.check().is_err();
         self.stop.is_set()
             || self.state_writer.has_failed()
@@ -130,8 +131,9 @@ impl<'a> ApplyContext<'a> {
 
     /// Fails with empty diagnostics if the apply is halted.
     ///
-    /// A step can wait for a provider permit for a long time, and the apply may be halted meanwhile. Each step must
-    /// therefore call this after it acquires its permit, and before it writes its intent to the journal.
+    /// A step needs a *permit* to call a provider, which limits the concurrent calls. The apply may be halted while the
+    /// step waits for one. Each step must therefore call this after it acquires its permit, and before it writes its
+    /// intended change to the journal.
     pub(super) fn check_may_start(&self) -> Result<(), Diags> {
         if !self.is_halted() {
             return Ok(());
@@ -181,7 +183,8 @@ fn has_preconditions(tree: &Tree, name: &str) -> bool {
     output.is_some_and(|output| !output.preconditions.is_empty())
 }
 
-/// Resets each check result to unknown until a step evaluates it.
+/// Resets each check result to unknown until a step evaluates it. A `vacant` entry is left unchanged: it stands for a
+/// block without checked instances, such as a resource with `count = 0`.
 fn initial_checks(plan: &Plan) -> BTreeMap<String, Check> {
     let mut checks = plan.checks.clone();
     for check in checks.values_mut().filter(|check| !check.vacant) {

@@ -19,7 +19,7 @@ use crate::{
 };
 
 pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
-    let compared = args.compare.as_deref().map(compare::read).transpose()?;
+    let terraform_plan = args.compare.as_deref().map(compare::read).transpose()?;
     let session = Session::open(&args.run.root, Scope::BackendFiles, printer)?;
     let writes = if args.out.is_some() {
         Writes::Plan
@@ -62,11 +62,13 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     if prepared.plan.errored {
         return Ok(ExitCode::FAILURE);
     }
-    if let Some(terraform) = &compared {
+    if let Some(terraform) = &terraform_plan {
         return compare::report(&session, terraform, &prepared.plan).await;
     }
 
     let wants_apply = prepared.plan.wants_apply();
+    // An interrupted run can leave *uncertain* changes, whose outcome is unknown. The user acknowledges them by
+    // approving a plan, so even an empty plan then needs a digest.
     let only_acknowledges = !wants_apply && !recovered.uncertain.is_empty();
     if only_acknowledges {
         printer.note(UNCERTAIN_CHANGES_NOTE);

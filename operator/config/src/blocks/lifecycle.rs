@@ -89,8 +89,8 @@ pub(super) fn decode(mut block: Reader<'_>, resource: &Resource) -> Lifecycle {
         }
     }
 
-    // `TRIGGERS.read` also returns the first invalid entry. Drop it if its reference is malformed, which has been
-    // reported already.
+    // The result of `TRIGGERS.read` includes the first invalid entry. Drop that entry if its reference is malformed.
+    // The error has been reported already.
     lifecycle
         .replace_triggered_by
         .retain(|entry| !references(entry).1.has_errors());

@@ -101,9 +101,10 @@ fn select_files(files: Files, dialect: Dialect) -> Files {
     files
 }
 
-/// Rebuilds a map with full nodes. Insertions leave them about half empty, which is costly for large values.
+/// Rebuilds a map to save memory. Insertions leave B-tree nodes about half empty, which is costly for large values.
 fn compact<K: Ord, V>(map: &mut BTreeMap<K, V>) {
-    // `append` builds a new tree from the sorted entries of both maps, unless one of them is empty.
+    // `append` builds a new tree with full nodes, but only if neither map is empty. The last entry is therefore moved
+    // to a second map, and then appended again.
     let mut last: BTreeMap<K, V> = map.pop_last().into_iter().collect();
     map.append(&mut last);
 }

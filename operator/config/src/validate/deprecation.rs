@@ -1,8 +1,8 @@
 //! Warns about values that derive from deprecated attributes, resource types and module outputs.
 //!
-//! The scope puts [`Mark::Deprecated`] on the placeholders for those items, and evaluation carries the mark to every
-//! value that is computed from them. Where a marked value is used, this module warns and removes the mark, so that the
-//! value causes no second warning.
+//! Validation evaluates references to placeholder values. The placeholder of a deprecated item has
+//! [`Mark::Deprecated`], and evaluation carries the mark to every value that is computed from it. Where a marked value
+//! is used, this module warns and removes the mark, so that the value causes no second warning.
 
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
 use ashlar_eval::{Reference, Scope, Subject, block_references, decode_block, locate, references};
@@ -30,9 +30,9 @@ impl StaticScope<'_, '_> {
 
     /// Warns about the deprecated value at `span`, and quotes the deprecation messages of the objects in `references`.
     ///
-    /// References are not followed through locals or module arguments. If such a value is deprecated as a whole, it has
-    /// already caused a warning and lost its mark. If only a nested part is deprecated, the mark arrives here without a
-    /// direct reference to its origin, and the warning has a generic text.
+    /// References are not followed through locals or module arguments. A local or argument that is deprecated as a
+    /// whole has already caused a warning and lost its mark. If only a nested part is deprecated, that part keeps its
+    /// mark. No reference then names the deprecated item, so the warning has a generic text.
     fn report_deprecation(&self, span: Option<Span>, references: &[Reference<'_>], diags: &mut Diags) {
         if self.ignores_deprecations() {
             return;
@@ -90,7 +90,7 @@ impl StaticScope<'_, '_> {
                 let Some(schema) = config.and_then(|config| self.validator.schema(resource, config)) else {
                     return Vec::new();
                 };
-                let step = reference.remaining.iter().find_map(|step| match step {
+                let accessed_name = reference.remaining.iter().find_map(|step| match step {
                     Step::Attr { name, .. } => Some(name),
                     Step::Index { .. } => None,
                 });
@@ -102,7 +102,7 @@ impl StaticScope<'_, '_> {
                 let type_message = schema.block.deprecated.as_deref().and_then(non_empty);
                 let parts = attributes
                     .chain(blocks)
-                    .filter(|(name, _)| step.is_none_or(|step| step == *name))
+                    .filter(|(name, _)| accessed_name.is_none_or(|accessed| accessed == *name))
                     .filter_map(|(_, deprecated)| non_empty(deprecated.as_deref()?));
                 type_message.into_iter().chain(parts).collect()
             }

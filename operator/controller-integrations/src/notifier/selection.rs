@@ -1,7 +1,10 @@
 //! Reads the facts about the Workspaces that a Notifier selects.
 //!
-//! A read from the cache can return an older version of a Workspace than an earlier list did. Comparing that version with
-//! the record would look like a new transition, so facts are only ever replaced by newer ones.
+//! The *facts* are the parts of a Workspace's status on which messages depend. For each Workspace, the Notifier's
+//! status stores a *record* of the last report. A message is sent when the facts differ from the record.
+//!
+//! A read from the cache can return an older version of a Workspace than an earlier list did. The older facts would
+//! look like a new change, so facts are only ever replaced by newer ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +26,7 @@ pub(super) struct Selection {
     changed: BTreeSet<ObjectKey>,
     /// The newest facts that were read about each Workspace, by name.
     newest: BTreeMap<String, WorkspaceFacts>,
-    /// The value of `status.workspaces` that this task last read or wrote.
+    /// The records, as this task last read or wrote them in the Notifier's `status.workspaces`.
     records: Vec<String>,
 }
 

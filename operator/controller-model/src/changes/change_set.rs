@@ -30,7 +30,7 @@ pub const MAX_BYTES: usize = 16 << 10;
 
 /// The quotes and the separator that JSON adds to an address, at most.
 const ADDRESS_OVERHEAD_BYTES: usize = 4;
-/// Enough for one pattern that matches everything for each action, so that [`bounded`] ends.
+/// The lowest limit that [`bounded`] uses. It fits the pattern `*` for each action, so the loop there always ends.
 const MIN_LIMIT_BYTES: usize = ACTIONS.len() * 8;
 
 /// Ends a pattern, and matches any text.
@@ -106,8 +106,8 @@ pub fn intersection(one: &ChangeSet, other: &ChangeSet) -> ChangeSet {
     common
 }
 
-/// Returns `changes` with an update added for each creation. An object that is created later also gets the values
-/// that an update would have set.
+/// Returns `changes` with an update added for each creation. A creation implies an update of the same address, because
+/// the new object gets the values that the update would have set.
 pub fn with_implied(changes: &ChangeSet) -> ChangeSet {
     let mut all = changes.clone();
     for address in changes.get(CREATE).into_iter().flatten() {
@@ -119,7 +119,8 @@ pub fn with_implied(changes: &ChangeSet) -> ChangeSet {
 /// The changes that remain once `applied` has been carried out.
 ///
 /// A pattern does not show which changes it stands for, so applying some of them does not prove that none remains. A
-/// pattern is therefore removed only if `is_whole_plan`, which means that the configuration has no further change.
+/// pattern is therefore removed only if `is_whole_plan` is set. That flag means that `applied` had every change that
+/// the configuration required.
 pub fn remainder(changes: &ChangeSet, applied: &ChangeSet, is_whole_plan: bool) -> ChangeSet {
     if !is_whole_plan {
         let exact = filter(applied, |_, address| !address.ends_with(ANY));

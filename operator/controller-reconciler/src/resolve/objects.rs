@@ -208,9 +208,9 @@ pub struct ReferencedObjects {
     /// The secret strings in those outputs that are *withheld*: not declared sensitive, but known to contain a secret.
     /// The run receives the strings, so that it treats them as secrets too.
     pub(crate) withheld: Vec<ashlar_controller_model::states::withheld::NamedSecret>,
-    /// Identifies the state from which the outputs of each *peer* were read. A peer is a dependency with the same
-    /// source. The status lists these entries, so that this Workspace's dependents can see whether it has read the
-    /// latest outputs.
+    /// For each *peer*, identifies the state from which its outputs were read. A peer is a dependency that has the same
+    /// source as this Workspace. The status lists these entries, so that dependents can see whether this Workspace has
+    /// read the latest outputs of its peers.
     pub(crate) peer_states: Vec<ObservedInput>,
     /// Whether the namespace is terminating, so that neither Jobs nor tokens can be created.
     pub(crate) is_namespace_terminating: bool,

@@ -1,8 +1,9 @@
 //! Decides which subexpressions to store in an [`ExprCache`], and computes their inputs.
 //!
-//! With the cache, `element(a[*].id, count.index)` builds its list a constant number of times for all instances or loop
-//! iterations. A result is reused only if each reference in it has the identical value, which also makes the cache safe while
-//! values change during an apply. Results with diagnostics, and calls of impure or provider functions, are never cached.
+//! Without the cache, `element(a[*].id, count.index)` would build its list again for every instance or loop iteration.
+//! A result is reused only if each reference in the expression still has the identical value. The cache is therefore
+//! safe even while values change during an apply. Results with diagnostics, and calls of impure or provider functions,
+//! are never cached.
 
 use std::sync::Arc;
 
@@ -59,8 +60,8 @@ impl Evaluator<'_> {
         diags: &mut Diags,
     ) -> Option<Value> {
         let cached = cache.get(cache_key(expr, ResultKind::Value), || self.inputs(expr, frame))?;
-        // The result is valid only if its files are unchanged. Checking them accesses no additional file: up to the
-        // first changed one, a new evaluation would make the same reads in the same order.
+        // The result is valid only if the files that the evaluation read are unchanged. The check stops at the first
+        // changed file. It therefore reads only files that a new evaluation would read too.
         if !cached.reads.iter().all(|read| self.repeat_read(read)) {
             return None;
         }
@@ -68,6 +69,7 @@ impl Evaluator<'_> {
             return Some(Value::dynamic());
         }
 
+        // Memory that is charged here stays charged only for as long as the value is in use.
         let reservations = self.reservations();
         let value = self.enforce_result_limits(cached.value, expr, diags);
         if let Some(reservations) = reservations {
@@ -76,8 +78,10 @@ impl Evaluator<'_> {
         Some(value)
     }
 
-    /// Offers the result of an evaluation that had no diagnostics to the cache. `work` is the work that it took, and
-    /// `position` is the length that the log of effects had when it started: see `call::effects`.
+    /// Offers a result to the cache. The evaluation must have had no diagnostics, and `work` is its cost.
+    ///
+    /// `call::effects` logs the file reads and the calls that can return a different result each time. `position` is
+    /// the length that this log had when the evaluation started.
     pub(crate) fn cache_result(
         &self,
         cache: &ExprCache,

@@ -60,11 +60,11 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         cause: ErrorCause,
     ) -> Vec<ReferencedValue> {
-        // An iterator lacks the marks of its collection, so its value must not be shown.
+        // A loop variable lacks the marks of its collection, so it could reveal a sensitive value. It is never shown.
         let unbound = traversals
             .iter()
             .filter(|traversal| frame.lookup(&traversal.root.name).is_none());
-        // A description copies its string, so repeated references are merged first.
+        // Describing a string copies it. The map removes repeated references first, so that each is copied only once.
         let values: BTreeMap<_, _> = unbound
             .filter_map(|traversal| self.longest_resolved_prefix(traversal, frame))
             .collect();

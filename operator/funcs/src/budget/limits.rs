@@ -37,7 +37,8 @@ impl EvaluationLimits {
     /// The defaults, lowered so that one run fits in `bytes` of memory.
     ///
     /// An instance takes up to 25 KiB. A planned value takes up to 30 times its size, because the plan, the state, the
-    /// journal and provider messages all contain copies of it.
+    /// journal and provider messages all contain copies of it. Instances and planned values may therefore each take
+    /// less than half of `bytes`, and the results of expressions a quarter.
     pub fn for_memory(bytes: u64) -> Self {
         let defaults = Self::default();
         let share = |divisor: u64| (bytes / divisor / MIB).max(1) * MIB;

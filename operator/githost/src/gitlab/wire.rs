@@ -31,10 +31,10 @@ pub(super) struct MergeRequest {
     merged_at: Option<Timestamp>,
 }
 
-/// The fields of a single merge request that determine which pipeline gates it.
+/// The fields of a merge request that identify its current pipeline.
 ///
-/// GitLab can require that pipeline to succeed before the merge, so a commit status must be posted in it to block the
-/// merge. This type is unrelated to the gate of a Workspace.
+/// GitLab can require the current pipeline to succeed before the merge. A commit status therefore blocks the merge only
+/// if it is posted in that pipeline. This type is unrelated to the gate of a Workspace.
 #[derive(Deserialize)]
 pub(super) struct Gate {
     sha: Option<String>,
@@ -57,8 +57,8 @@ impl Gate {
     /// Where the statuses for `head` belong: in the current pipeline if there is one, and otherwise on the commit.
     pub(super) fn target(self, head: &str) -> StatusTarget {
         let project = self.target_project_id;
-        // A merged results pipeline runs on a temporary merge commit, and does not say for which head. It counts only while
-        // `head` is still the head of the merge request, because it could otherwise be that of a later push.
+        // A merged results pipeline runs on a temporary merge commit, and does not name the head that was merged. After
+        // a later push, the pipeline could belong to the new head. It therefore counts only while `head` is current.
         let is_current = self.sha.as_deref() == Some(head);
         // After a push, `head_pipeline` remains that of the previous commit for a while. A pipeline in a
         // fork is not accessible.

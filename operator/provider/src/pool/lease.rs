@@ -1,8 +1,8 @@
 //! One run's use of a pooled process, which returns to the pool only if all of its calls succeeded.
 //!
-//! A failed or canceled call, a call that is still running, or a stop request causes the process to be discarded. This
-//! includes ordinary provider errors, because expired credentials look the same. A new process is cheap compared with
-//! one that fails every run.
+//! The process is discarded after a failed or canceled call or a stop request, and if a call is still running. Even an
+//! ordinary provider error counts as a failure, because it cannot be distinguished from expired credentials. A new
+//! process is cheap compared with one that fails every run.
 //!
 //! A *check* is a periodic plan that looks for drift. *Shared checks* are the checks of several Workspaces that use one
 //! lease concurrently (see `Purpose::SharedCheck`). None of them can stop or close it, and the last one releases it by
@@ -67,6 +67,7 @@ impl Lease {
         }
     }
 
+    /// Removes and returns the process's *admission*, which is its reservation of memory.
     pub(crate) fn take_admission(&self) -> Option<Admission> {
         self.plugin.take_admission()
     }
@@ -107,8 +108,8 @@ impl Lease {
         self.track_as(StopReason::Failed, call).await
     }
 
-    /// Validates a block, except in a shared check. A plan with processes of its own has already validated the inputs of
-    /// such a check.
+    /// Validates a block. A shared check skips validation, because an earlier plan, which did not share its processes,
+    /// has already validated the same inputs.
     async fn validate_block(&self, block: BlockType<'_>, config: &Value) -> Vec<ProviderDiag> {
         if self.purpose.is_shared() {
             return Vec::new();
@@ -317,9 +318,9 @@ impl Provider for Lease {
     }
 
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        // A shared check skips the call if the object already has the current schema version, because both SDKs then only
-        // normalize it. If the normalization matters, the refreshed object differs from the stored one. The check then
-        // finds a change, and is repeated with a process of its own.
+        // If the object already has the current schema version, SDKv2 and the plugin framework only normalize it. A
+        // shared check therefore skips the call. If the normalization matters, the refreshed object differs from the
+        // stored one. The check then finds a change, and is repeated with a process of its own.
         if self.purpose.is_shared()
             && let Ok(loaded) = self.plugin.load_schema().await
             && let Some(object) = loaded.decode_current(&request)

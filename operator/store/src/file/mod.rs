@@ -64,7 +64,7 @@ impl FileStore {
     }
 
     /// Reads the state and its journal without locking. Do not call this while this process has the store open, because
-    /// closing the file would release Terraform's lock.
+    /// closing any descriptor of the state file releases the `fcntl` lock that excludes Terraform.
     pub async fn peek(file: impl Into<StateFile>) -> Result<Recovered, Diags> {
         let paths = Paths::of(&file.into());
         blocking(move || Ok(read_unlocked(&paths)?.0)).await
@@ -111,12 +111,12 @@ impl FileStore {
         .await
     }
 
-    /// Journals the outcomes of an earlier run's uncertain changes. Call this before the apply starts. Every state that
-    /// is saved afterwards must include these outcomes.
+    /// Journals the outcomes of *uncertain* changes, which an interrupted run began without recording a result. Call
+    /// this before the apply starts. Every state that is saved afterwards must include these outcomes.
     pub async fn record_resolutions(&self, records: Vec<Record>) -> Result<(), Diags> {
         self.with_inner(move |inner| {
             inner.append(records)?;
-            // `save` counts the records of the apply from here, so every later save covers the resolutions.
+            // `save` assumes that the state includes all records up to `base_record`, and now these records too.
             inner.base_record = inner.journal.last();
             Ok(())
         })
@@ -154,8 +154,8 @@ pub struct StateLock {
 }
 
 impl StateLock {
-    /// Locks and reads the state like [`FileStore::try_open`], and also saves the changes of an interrupted run. It is
-    /// faster for a large state without a journal, because the state is then not hashed.
+    /// Like [`FileStore::try_open`], this locks and reads the state, and saves the changes of an interrupted run. If
+    /// there is no journal, it does not hash the state, and is therefore faster for a large state.
     pub async fn try_open(
         file: impl Into<StateFile>,
         operation: &str,

@@ -1,8 +1,8 @@
 //! Converts null and unknown values, which have a type and refinements but no content.
 //!
-//! Only the type and the refinements, such as the bounds of a length, must be computed. [`replace_dynamic`] finds the
-//! type: an unknown `list(string)` that is converted to `set(any)` becomes a `set(string)`. [`convert_unknown`] then
-//! transfers the refinements that remain true.
+//! A *refinement* is a constraint on an unknown value, such as a bound on its length. [`replace_dynamic`] finds the
+//! type of the result: an unknown `list(string)` that is converted to `set(any)` becomes a `set(string)`.
+//! [`convert_unknown`] then transfers the refinements that remain true.
 
 use std::borrow::Cow;
 
@@ -102,7 +102,7 @@ fn map_slots(ty: &Type, replace: impl Fn(Slot<'_>, &Type) -> Type) -> Type {
     }
 }
 
-/// Replaces each dynamic part of `to` with the corresponding part of `from`.
+/// Replaces each dynamic (`any`) part of `to` with the corresponding part of `from`.
 pub(super) fn replace_dynamic(from: &Type, to: &Type) -> Type {
     match to {
         Type::Dynamic => from.clone(),
@@ -111,7 +111,8 @@ pub(super) fn replace_dynamic(from: &Type, to: &Type) -> Type {
             Some(source) => replace_dynamic(&source, member),
             None => member.clone(),
         }),
-        // Terraform yields an empty object type for an optional attribute that a map's elements cannot convert to.
+        // The layouts differ, so `from` cannot convert to this object type. That happens when a map converts to an
+        // object whose optional attribute does not suit the map's elements. Terraform then yields an empty object type.
         Type::Object(_) => Type::object::<&str>([]),
         _ => to.clone(),
     }

@@ -1,8 +1,8 @@
 //! The blocks, arguments and values that only one dialect has. Functions are listed in their own registry.
 //!
-//! The decoders do not use this table. After they have rejected an item, the parent module looks for a row that matches
-//! the error's position (`path`) and kind (`symptom`). It then changes the error's detail to name the dialect that has
-//! the feature.
+//! A *dialect* is Terraform's or OpenTofu's version of the language. This table only improves error messages. After a
+//! decoder has rejected an item, `rules::dialect` looks for a row that matches the error's position (`path`) and kind
+//! (`symptom`). If a row matches, the error's detail is changed to name the dialect that has the feature.
 
 use ashlar_value::Dialect::{self, OpenTofu, Terraform};
 
@@ -31,7 +31,8 @@ pub(super) enum Symptom {
         /// The error's source text contains one of these, unless the list is empty.
         texts: &'static [&'static str],
     },
-    /// The name is unknown in both dialects, because it is an experiment in these versions of the owner.
+    /// The name is unknown in both dialects, because the feature is only an experiment in its `owner`. The string names
+    /// the versions that have the experiment.
     Experiment(&'static str),
 }
 

@@ -94,7 +94,8 @@ impl Reporter<'_> {
             .await?;
         let mut posted_at: Option<Timestamp> = None;
         for wanted in &update.statuses {
-            // A replacement is posted only if the host shows an earlier status with the same name that it should replace.
+            // A *replacement* only serves to overwrite a status that was posted before the target branch changed. It is
+            // skipped if the host shows no status with the same name, or if the shown status must remain.
             if wanted.is_replacement {
                 let shown = self.host.statuses(&target, &update.context).await?;
                 if !shown
@@ -109,6 +110,7 @@ impl Reporter<'_> {
 
         request.report.status_target = Some(target);
         request.record_statuses(update.hash);
+        // Record when reviewers could first see the plans. If comments are enabled, `write_comment` does that instead.
         if let (Some(time), CommentMode::None) = (posted_at, self.comment_mode) {
             request.record_publication(time);
         }

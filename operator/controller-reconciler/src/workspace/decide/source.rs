@@ -3,8 +3,8 @@
 //! The source is checked for a new revision before an edit of the spec takes effect. A user often pushes a commit and
 //! then edits the spec to match, and one plan must have both.
 //!
-//! A check that becomes due while an apply is queued needs no fetch. `act::confirm` asks the server instead, so that
-//! the apply keeps its place in the queue if the revision is unchanged.
+//! If such a check becomes due while an apply is queued, no fetch run is started. Instead, `act::confirm` asks the
+//! source's server for the current revision. If the revision is unchanged, the apply keeps its place in the queue.
 //!
 //! A Flux source is treated as unchecked while it is not ready, or while Flux has not processed its current spec.
 
@@ -41,8 +41,8 @@ pub(super) fn precedes(
             || (is_about_to_apply && needs_recheck(observed));
     }
 
-    // A destroy that can take its next step does not wait for a fetch. One that is waiting anyway still polls, so that
-    // it notices a commit that adds `prevent_destroy`.
+    // A destroy that can take its next step does not wait for a fetch. A destroy that is waiting anyway still polls the
+    // source, so that it notices a commit that adds `prevent_destroy`.
     let advances_destroy = match next {
         Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
         Decision::Apply { .. } => true,
@@ -59,9 +59,11 @@ pub(super) fn precedes(
 
 /// Whether to fetch newer files for a destroy that has failed.
 ///
-/// Only a newer revision can remove the `prevent_destroy` or the error that stops a deletion. A user must request that
-/// fetch, because the commit that removed the Workspace may also have removed the protected resource's block. An edit
-/// of an inline source needs no request, whether or not that source needs a fetch.
+/// If `prevent_destroy` or an invalid configuration stops a deletion, only a newer revision can fix that. However, the
+/// commit that removed the Workspace may also have removed the protected resource's block. An automatic fetch would
+/// then end the protection, so a user must request the fetch.
+///
+/// An edit of an inline source, which is in the spec or a ConfigMap, takes effect without such a request.
 fn may_repair_destroy(observed: &Observation) -> bool {
     let (Some(source), Some(failure)) = (&observed.source, &observed.failure) else {
         return false;
@@ -83,7 +85,7 @@ fn needs_recheck(observed: &Observation) -> bool {
     let source = observed.source.as_ref();
     let is_due = source.is_some_and(|source| matches!(source.recheck, Recheck::Due | Recheck::Started));
 
-    // A revert ends the approvals and reviews of a preview.
+    // The approvals and reviews of a preview stop counting if its merge is reverted.
     let findings = &observed.findings;
     let has_preview_approval = findings
         .reviews

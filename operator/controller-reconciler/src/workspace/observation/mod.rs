@@ -68,7 +68,7 @@ pub(crate) struct Observation {
     pub(crate) source: Option<ObservedSource>,
     /// The fetched revision.
     pub(crate) revision: Option<String>,
-    /// Whether the source is a Flux source, and that of the last apply was not.
+    /// Whether the Workspace uses a Flux source now, but used another kind of source for its last apply.
     pub(crate) is_new_to_flux: bool,
     /// Whether an `outputRef` could not be read.
     pub(crate) has_unreadable_outputs: bool,
@@ -82,7 +82,8 @@ pub(crate) struct Observation {
     pub(crate) is_trial: bool,
     /// The name of another existing Workspace that owns the state. `unreadable` is then set too.
     pub(crate) state_owner: Option<String>,
-    /// Set if the Workspace cannot be ready until its own Argo CD Application prunes the Workspace that owns a state.
+    /// Set if this Workspace, or one of its dependencies, waits to take over a state whose owner belongs to the same
+    /// Argo CD Application as this Workspace. This Workspace cannot be ready until the Application prunes that owner.
     /// The value is a sentence for the status.
     pub(crate) awaited_prune: Option<String>,
     /// Set if the stored state is neither the state in the status nor a later version of it.
@@ -107,15 +108,18 @@ pub(crate) struct Observation {
     pub(crate) findings: Findings,
     /// The digests of the plans whose approvals were used, and cannot be used again.
     pub(crate) consumed_approvals: Vec<String>,
-    /// The digests of the interrupted plans whose approvals cover the pending one.
+    /// The digests of the plans whose applies were interrupted, and whose remaining changes are the pending plan. Their
+    /// approvals also cover the pending plan.
     pub(crate) continues: Vec<String>,
     pub(crate) correction: Correction,
-    /// Whether a cancellation has left a hold, which a request for a plan would end.
+    /// Whether a cancellation has left a *hold*, which makes the cancelled changes need approval in later plans. A
+    /// request for a plan ends such a hold.
     pub(crate) has_cancelled_hold: bool,
-    /// When to update the state's copy of the holds and of the namespaces in `shareWith`, if it is outdated.
+    /// The state stores a copy of the holds and of the namespaces in `shareWith`. If that copy is outdated, this is the
+    /// time at which to update it.
     pub(crate) store_holds_at: Option<Timestamp>,
-    /// Why the PlanApprovals could not be read. It is set only if the state could store holds, because an unread
-    /// PlanApproval may be a rejection whose hold the state still lacks.
+    /// Why the PlanApprovals could not be read. One of them may be a rejection whose hold is not yet stored with the
+    /// state. This is `None` if the state is empty or not writable, because it then cannot store holds.
     pub(crate) unread_rejections: Option<String>,
 
     // Dependencies and dependents.
@@ -125,7 +129,8 @@ pub(crate) struct Observation {
     pub(crate) has_unplanned_dependencies: bool,
     /// The Workspaces that must be destroyed first. They are read only if this one is to be destroyed.
     pub(crate) dependents: Vec<WorkspaceKey>,
-    /// The states without a Workspace that were handed over and may use this one's resources.
+    /// The states that were left by a *handover* and may use this Workspace's resources. A handover completes the
+    /// deletion of a Workspace without a destroy, so that another Workspace can take over its state.
     pub(crate) handed_over_dependents: Vec<String>,
     /// The namespaces that have dependents, but are no longer in `spec.outputs.shareWith`. They cannot delay the
     /// destroy.
@@ -150,11 +155,11 @@ pub(crate) struct Observation {
     pub(crate) successor_deadline: Option<Timestamp>,
 
     // GitOps tools.
-    /// What the tools that track this deleted Workspace intend. It is read after `successor_deadline`, and
-    /// only with safeguards.
+    /// What the GitOps tools that track this deleted Workspace intend. It is read only after `successor_deadline`, and
+    /// only if `spec.approval.safeguards` is enabled.
     pub(crate) intent: Intent,
-    /// Whether the Workspace and an Argo CD sync wait for each other. That depends on the obstacle of the decision, so
-    /// it is read after the decision, and affects only the status and the schedule.
+    /// Whether the Workspace and an Argo CD sync wait for each other. The answer depends on the obstacle that `decide`
+    /// selects. This field is therefore set after the decision, and affects only the status and the schedule.
     pub(crate) sync_wait: SyncWait,
 }
 
@@ -162,9 +167,9 @@ pub(crate) struct Observation {
 /// to do.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ObservedReplica {
-    /// When to check it, and to write it if necessary.
+    /// When to check the replica, and to write it if necessary.
     pub(crate) check_at: Option<Timestamp>,
-    /// Whether it may be outdated, and no run has tried to write it for the current spec and inputs.
+    /// Whether the replica may be outdated, and no run has tried to write it for the current spec and inputs.
     pub(crate) has_untried_write: bool,
     /// Whether the last attempt to reach it failed.
     pub(crate) is_unreachable: bool,
@@ -200,7 +205,8 @@ impl Observation {
         self.approval.safeguards.unwrap_or_default() == Safeguards::Enabled
     }
 
-    /// The record of a suspension that the next Workspace of the state must inherit.
+    /// The record of the suspension, if a GitOps sync can rename or recreate this Workspace. The Workspace that then
+    /// takes over the state must inherit the suspension.
     pub(crate) fn inheritable_suspension(&self) -> Option<&str> {
         let suspension = self.suspension.as_ref()?;
         suspension.is_tracked.then_some(&*suspension.record)
@@ -235,8 +241,7 @@ impl Observation {
         plugin_command(verb, &self.key, arguments)
     }
 
-    /// A command that shows or approves the pending plan. Until the merge, it addresses a preview through its
-    /// pull request.
+    /// A command that shows or approves the pending plan. If the plan is a preview, the command names its pull request.
     pub(crate) fn plan_command(&self, verb: &str, arguments: &[&str]) -> String {
         let Some(pull_request) = self.pull_request else {
             return self.command(verb, arguments);
@@ -261,7 +266,7 @@ pub(crate) enum Correction {
     Allowed,
     /// The plan reverts drift that is not to be reverted automatically, and waits for an approval.
     NeedsApproval,
-    /// The plan only reverts such drift, so it is not applied automatically and the Workspace stays ready.
+    /// Reverting such drift is the plan's only change. It is not applied automatically, and the Workspace stays ready.
     Withheld,
 }
 
@@ -275,9 +280,11 @@ pub(crate) struct ObservedSource {
     pub(crate) retry_at: Option<Timestamp>,
     /// Whether a reconcile was requested after the last fetch.
     pub(crate) requested: bool,
-    /// Whether the branch or tag must be checked first, because of an edit or an Operation.
+    /// Whether the branch or tag must be checked for a new revision before the next step, because of an edit of the
+    /// spec or an Operation.
     pub(crate) needs_check: bool,
-    /// Whether the check of the branch or tag has not succeeded yet.
+    /// Whether the fetched revision is not confirmed to be current: a required check of the branch or tag has not
+    /// succeeded yet, or a Flux source is not up to date.
     pub(crate) is_unverified: bool,
     /// Concerns only a source that the operator polls.
     pub(crate) recheck: Recheck,
@@ -291,8 +298,8 @@ impl ObservedSource {
         self.freshness == Freshness::Outdated && self.retry_at.is_none()
     }
 
-    /// Whether the fetched revision can be applied although it may have been reverted: a check has failed, or
-    /// Flux is behind.
+    /// Whether the fetched revision may have been reverted, and no pending fetch would find out before an apply. This
+    /// happens if the check of the branch or tag has failed, or if a Flux source is not up to date.
     pub(crate) fn may_be_reverted(&self) -> bool {
         self.is_unverified && !self.needs_check && self.freshness != Freshness::Outdated
     }
@@ -300,8 +307,8 @@ impl ObservedSource {
 
 /// The progress of a second check of the branch or tag.
 ///
-/// A commit can be reverted while its plan waits. So before a plan that has waited deletes objects, or relies on the
-/// approval of a preview, the source is fetched again.
+/// A commit can be reverted while its plan waits. After such a wait, the source is fetched again before the apply if
+/// the plan deletes objects or relies on the approval of a preview.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Recheck {
     /// The Workspace has not waited since the last fetch, or has applied the fetched revision.
@@ -393,7 +400,7 @@ pub(crate) struct ObservedPlan {
 pub(crate) struct Failure {
     pub(crate) reason: Reason,
     pub(crate) message: String,
-    /// The input digest of the failed run. A settle run has none.
+    /// The input digest of the failed run. A settle run, which acknowledges uncertain changes, has none.
     pub(crate) inputs: Option<String>,
     /// Whether a destroy failed, and its configuration protects a resource with `prevent_destroy`.
     pub(crate) is_destroy_prevented: bool,

@@ -56,7 +56,8 @@ fn of_wait(observed: &Observed, obstacle: &Obstacle) -> Transition {
     }
 }
 
-/// Names the output of the first check that denies the plan. `kubectl ashlar plan` does not show a failed Operation's plan.
+/// Appends a command that prints the output of the first check that denies the plan. The command uses `kubectl get`,
+/// because `kubectl ashlar plan` does not show the plan of a failed Operation.
 fn with_output_command(message: String, observed: &Observation) -> String {
     let mut denials = observed.findings.checks.iter().filter(|check| check.denies());
     let Some(output) = denials.find_map(|check| check.result.output.as_ref()) else {
@@ -71,7 +72,8 @@ fn with_output_command(message: String, observed: &Observation) -> String {
     truncate_to(&message, MAX_MESSAGE_BYTES.saturating_sub(advice.len())) + &advice
 }
 
-/// Distinguishes an inconclusive `Deny` rule from an invalid policy, which an administrator can correct.
+/// Whether the plan has a result for a `Deny` rule. This distinguishes the two causes of `PolicyInconclusive`. An
+/// inconclusive `Deny` rule fails the Operation. An invalid policy does not, because an administrator can correct it.
 fn has_denial(observed: &Observed) -> bool {
     let rules = observed.status.plan.iter().flat_map(|plan| &plan.rules);
     rules

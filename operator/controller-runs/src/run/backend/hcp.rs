@@ -38,9 +38,12 @@ impl HcpTarget {
     /// Compares `workspace`, which is the value of `terraform.workspace` in Ashlar, with the value that it has in the
     /// runs of the HCP workspace `name`. Resource names often contain that value, so a difference could rename them.
     ///
-    /// A difference is an error for a `cloud` block if a file uses the value. Otherwise this returns a warning: a
-    /// downloaded module may use the value, and with the `remote` backend the expected value is uncertain, because it
-    /// depends on the execution mode at the time of the last apply.
+    /// A difference is an error if the module has a `cloud` block and a file uses the value. In the other cases, this
+    /// returns a warning:
+    ///
+    /// - If no file uses the value, a downloaded module still may.
+    /// - With the `remote` backend, the expected value is uncertain. It depends on whether the last apply was executed
+    ///   remotely or locally.
     pub(super) fn compare_name(
         &self,
         workspace: &str,

@@ -4,9 +4,10 @@ use std::io;
 
 use ashlar_controller_model::settings::inputs::InputError;
 
-/// The maximum size of a bundle's distinct files. They are stored with every plan.
+/// The maximum size of a bundle's distinct files. A *bundle* has the modules and the files that they can read, and is
+/// stored with every plan.
 pub(super) const MAX_BUNDLE_BYTES: u64 = 32 << 20;
-/// The maximum size including the copies of modules that are called several times.
+/// The maximum size of a bundle, including the copies of modules that are called several times.
 pub(super) const MAX_EXPANDED_BYTES: u64 = 4 * MAX_BUNDLE_BYTES;
 /// The size limit of `status.source.modules`.
 pub(super) const MAX_PACKAGES: usize = 256;

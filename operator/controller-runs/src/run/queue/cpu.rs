@@ -1,6 +1,6 @@
 //! Measures whether this process could use more CPU time.
 //!
-//! The queue compares two samples to decide whether more periodic checks may run concurrently.
+//! The queue compares two samples to decide whether more drift checks may run concurrently.
 
 use std::fs;
 

@@ -21,17 +21,18 @@ use crate::run::{
     stored::stored_plan,
 };
 
-/// The time limit of a transfer that a run cannot do without.
+/// The time limit of a transfer that the run needs in order to continue.
 pub(super) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long an unresponsive backend can delay a run that only checks it.
 pub(in crate::run) const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long a request may continue after the run is stopped. It lets a stopped apply replicate its last save, and still
-/// release the state lock before its process is killed.
+/// How long a request may continue after the run is stopped. A stopped apply needs this time to copy its last state to
+/// the replica. The time is short, so that the apply can still release the state lock before its process is killed.
 const STOP_GRACE: Duration = Duration::from_secs(3);
 
-/// The configuration and the credentials with which a run reaches its backend and its replica.
+/// The configuration and the credentials with which a run reaches the module's backend and the *replica*, which is a
+/// copy of the state in an external backend.
 ///
-/// All credentials of a run share one directory, so drop this before the run writes them again.
+/// All credential files of a run share one directory, so drop this value before the run writes those files again.
 pub(in crate::run) struct Access<'a> {
     session: &'a RunSession,
     inputs: &'a RunInputs,
@@ -89,7 +90,8 @@ impl<'a> Access<'a> {
         Ok(!is_empty)
     }
 
-    /// Awaits a request to `external` within [`TRANSFER_TIMEOUT`]. A stop abandons the run.
+    /// Awaits a request to `external` within [`TRANSFER_TIMEOUT`]. If the request fails after the run was asked to
+    /// stop, the error is `RunError::Abandoned`.
     pub(super) async fn wait<T>(
         &self,
         external: &ExternalState,

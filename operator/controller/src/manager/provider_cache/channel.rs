@@ -1,7 +1,10 @@
 //! The messages of the provider cache, and their authentication.
 //!
-//! A frame is a 32-bit length and that many bytes. After the claims, each frame is followed by a MAC that also covers the
-//! previous MAC, so that a reply is valid only for its request and at its position.
+//! A Job authenticates with a *ticket*: *claims* that describe its run, and a key that the operator derives from them.
+//!
+//! A frame is a 32-bit length and that many bytes. The first frame has the claims. Each later frame is followed by a
+//! MAC under the ticket's key. That MAC also covers the previous MAC, so a reply is valid only for its request and at
+//! its position.
 
 use std::{io, time::Duration};
 

@@ -10,7 +10,7 @@ use std::{
 
 use super::channel::{IDLE_TIMEOUT, within};
 
-/// Limits how long a slow receiver can hold a slot.
+/// The server handles a limited number of requests concurrently. This limits how long a slow receiver can delay others.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Ends a blocked transfer when it is dropped.

@@ -1,4 +1,4 @@
-//! Runs the controller that reconciles the Workspaces of one scope.
+//! Runs the controller that reconciles the Workspaces of one *scope*: a watched namespace, or the whole cluster.
 
 use ashlar_api::{FINALIZER, Workspace};
 use ashlar_controller_reconciler::{
@@ -25,8 +25,8 @@ use super::{Watches, object_key};
 /// The limit on concurrent reconciles. They are short, but each waits for the API server several times, and some also
 /// wait for a tenant's Git host.
 const MAX_CONCURRENT_RECONCILES: usize = 32;
-/// How many reconciles the controller starts concurrently. Most of them wait in a [`FairQueue`], in which namespaces
-/// take turns. The number is limited, because the controller polls all of them whenever one ends.
+/// The limit on reconciles that are running or waiting to run. The waiting ones are in a [`FairQueue`], in which
+/// namespaces take turns. A limit is needed, because the controller polls all these futures whenever one ends.
 const MAX_QUEUED_RECONCILES: u16 = 1024;
 
 type WorkspaceEvent = watcher::Result<watcher::Event<Identity<Workspace>>>;
@@ -48,10 +48,10 @@ impl Watches {
         let api = scoped_api::<Identity<Workspace>>(&self.client, &scope);
         let (reader, writer) = reflector::store();
         let watches = self.clone();
-        let watched = scope.clone();
+        let own_scope = scope.clone();
         let workspaces = self
             .watch_served(api)
-            .then(move |event| watches.clone().on_workspace_event(watched.clone(), event))
+            .then(move |event| watches.clone().on_workspace_event(own_scope.clone(), event))
             .reflect(writer);
 
         // A reconcile is skipped if the Workspace's only change is the operator's own write. A requested reconcile must run
@@ -147,6 +147,7 @@ impl Watches {
     fn reconcile_related(&self, workspace: &Identity<Workspace>) {
         let key = object_key(workspace);
         self.reconcile_readers(&key);
+        // A Workspace without the finalizer may be new, and could then take over the state of a deleted one.
         if !workspace.finalizers().iter().any(|name| name == FINALIZER) {
             self.reconcile_readers(&dependencies::new_workspace_key(&key.namespace));
         }

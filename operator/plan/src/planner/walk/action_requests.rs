@@ -1,5 +1,8 @@
 //! Plans the actions that the user asked to invoke. Such a plan changes no resources.
 //!
+//! A *caller* of an action is a resource instance that lists the action in an `action_trigger` block. The action's
+//! configuration can refer to that instance's object as `caller`.
+//!
 //! Behavior reference: Terraform `node_action_invoke.go`, `transform_action_invoke_plan.go`.
 
 use std::collections::BTreeMap;
@@ -70,7 +73,7 @@ pub(super) async fn plan_request(
     }
 }
 
-/// Plans one invocation for each resource instance that lists the requested action.
+/// Plans one invocation for each caller of the requested action.
 async fn plan_for_callers(
     walk: &PlanWalk<'_, '_>,
     module: &ModuleValues<'_>,
@@ -95,7 +98,8 @@ async fn plan_for_callers(
     merge_results(results)
 }
 
-/// The refreshed object of each selected instance that lists a requested action instance.
+/// Pairs each caller with the requested action instances that it lists, and maps each pair to the caller's refreshed
+/// object. A caller is skipped if the plan's targets or exclusions do not select it.
 fn callers(
     walk: &PlanWalk<'_, '_>,
     module: &ModuleValues<'_>,
@@ -133,7 +137,8 @@ fn callers(
     callers
 }
 
-/// Returns `None` if the object no longer exists, or if its key does not suit the resource block.
+/// The object of an instance after the refresh. Returns `None` if the object no longer exists, or if its key does not
+/// suit the resource block, such as a string key without `for_each`.
 fn refreshed_object<'m>(module: &'m ModuleValues<'_>, address: &ResourceInstance) -> Option<&'m Value> {
     let resource = &address.resource.resource;
     let value = module.resource(resource)?;

@@ -28,10 +28,10 @@ pub fn check_postconditions(instance: &Instance<'_, '_>, value: &Value) -> (Chec
     instance.postconditions(&instance.scope(Some(value)), instance.engine.condition_severity())
 }
 
-/// Decides what `self` is in the postconditions of an instance that has no object: an error (`true`) or unknown
-/// (`false`). `last` is the highest key that the resource has in the state.
+/// For an instance that has no object, returns whether a reference to `self` in its postconditions is an error.
+/// Otherwise, `self` is an unknown value. `last` is the highest key that the resource has in the state.
 ///
-/// `self` is unknown if the instance has no key, or if its index does not exceed `last`.
+/// The reference is an error if the instance has a `for_each` key, or a `count` index beyond `last`.
 pub fn is_absent(key: &InstanceKey, last: Option<&InstanceKey>) -> bool {
     match key {
         InstanceKey::None | InstanceKey::Wildcard => false,
@@ -100,8 +100,8 @@ pub fn check(
     (total, diags)
 }
 
-/// Adds the address of the checked object to the results of conditions. Their source position does not identify the
-/// object, because it is the same for every instance.
+/// Adds the address of the checked object to the diagnostics that report the result of a condition. All instances share
+/// the condition's source position, so the position alone does not identify the object.
 pub(crate) fn with_address(diags: Diags, address: &dyn Display) -> Diags {
     diags.map(|diag| {
         if is_condition_result(&diag) {

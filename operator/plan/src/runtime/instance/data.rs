@@ -48,7 +48,8 @@ impl DataOutcome {
 }
 
 impl Instance<'_, '_> {
-    /// Reads the data source, unless its configuration is unknown or a dependency has `pending` changes.
+    /// Reads the data source, or postpones the read if its configuration is unknown or `pending` is set. `pending`
+    /// means that a dependency has changes that are not applied yet.
     ///
     /// Errors in the conditions, the arguments and the read are returned in [`DataOutcome::diags`].
     pub async fn read_data(&self, pending: bool) -> Result<DataOutcome, Diags> {
@@ -93,7 +94,7 @@ impl Instance<'_, '_> {
         let reason = match read_result {
             None if is_known => Some(Reason::ReadBecauseDependencyPending),
             None => Some(Reason::ReadBecauseConfigUnknown),
-            // The data source of a check is read again at the end of the apply.
+            // A data source in a `check` block is read again at the end of the apply.
             Some(_) => is_in_check.then_some(Reason::ReadBecauseCheckNested),
         };
         if reason.is_some() {

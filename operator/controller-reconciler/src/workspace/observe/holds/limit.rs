@@ -1,5 +1,7 @@
-//! Keeps the holds within the size of a status and of the state's record. No change stops being held because
-//! of a limit.
+//! Limits the number and size of the holds, so that they fit in the status and in the copy that the state stores.
+//!
+//! A *hold* lists changes that need approval in any plan. Holds that exceed a limit are merged or broadened, so no
+//! change stops being held because of a limit.
 
 use ashlar_api::{Hold, Reason, WorkspaceStatus};
 use ashlar_controller_model::changes::change_set;
@@ -10,8 +12,8 @@ const MAX_TOTAL_BYTES: usize = 32 << 10;
 /// The size limit of `status.unappliedPlans`.
 const MAX_PLANS: usize = 4;
 
-/// Completes an update: drops what is empty, applies the limits, and counts a new version if the holds differ
-/// from `before`.
+/// Completes an update of the holds. Drops the holds and the earlier plans that have no changes left, and applies the
+/// limits. Increments `holds_version` if the holds then differ from `before`.
 pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     let current = status.plan.as_ref().map(|plan| &plan.digest);
     status
@@ -39,7 +41,8 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     }
 }
 
-/// Finds the oldest two holds of the same kind, and merges the older into the newer.
+/// Finds the oldest two holds of the same kind, and merges the older into the newer. Holds are of the same kind if they
+/// have the same reason, and both or neither come from a rejected preview.
 fn merge_oldest_pair(holds: &mut Vec<Hold>) {
     let kind = |index: usize| (&holds[index].reason, holds[index].is_of_preview());
     let next_alike = |index: usize| (index + 1..holds.len()).find(|next| kind(*next) == kind(index));
@@ -54,12 +57,14 @@ fn merge_oldest_pair(holds: &mut Vec<Hold>) {
     if older.is_of_preview() {
         merged.earlier_requests.extend(older.earlier_requests);
     } else if older.reason == Reason::ApprovalRejected.as_str() {
-        // The dismissal of one preview must not end the changes of another rejection.
+        // When a user dismisses the hold of a rejected preview, every hold that lists a related request ends too. The
+        // merged hold lists only the requests that both holds had, so that it cannot end for just one of them.
         merged
             .earlier_requests
             .retain(|request| older.earlier_requests.contains(request));
     }
 
+    // The merged hold names a user only if both holds name the same one.
     merged.user.take_if(|user| older.user.as_ref() != Some(user));
     merged.since.0 = merged.since.0.max(older.since.0);
 }

@@ -26,6 +26,7 @@ impl Selector<'_> {
         let Some(location) = self.on_disk(path, Depth::Names) else {
             return;
         };
+        // Nothing can be added if the whole source is selected, or if this visit was already made.
         if self.selection.view.contains(".") || !self.followed.insert(visit.clone()) {
             return;
         }
@@ -65,7 +66,7 @@ impl Selector<'_> {
     ///
     /// `bases` are the possible working directories. Each `cd` adds to them, because it can be conditional.
     fn add_mentions(&mut self, file: &str, text: &str, mut bases: Vec<String>, mention: Mention) {
-        let own = [parent(file).to_owned()];
+        let own_directory = [parent(file).to_owned()];
         let is_in_module = self.modules.contains(file);
         let words = join_parents(words(text));
 
@@ -79,11 +80,12 @@ impl Selector<'_> {
             let has_parent = word.path.split('/').any(|name| name == "..");
             // A variable at the start of a path, as in `$DIR/../lib`, is assumed to be the file's own directory.
             let starts = if word.follows_variable {
-                &own[..]
+                &own_directory[..]
             } else {
                 &bases[..]
             };
-            // In a module's own script, a plain `..` usually leads back from a subdirectory.
+            // In a module's own script, a plain `..` usually leads back from a subdirectory, as in
+            // `cd build; make; cd ..`. Such a return does not select the parent directory.
             let is_return = is_in_module
                 && word.path == ".."
                 && !word.follows_variable

@@ -1,11 +1,16 @@
 //! Lists the attributes that masking hides from a check, other than those that the schema declares secret.
 //!
-//! A changed attribute counts if it is hidden. An unchanged attribute of an update counts too, unless it was already
-//! hidden before, so that an earlier plan listed it. Without that rule, an author could change the port of a firewall rule,
-//! and hide its open address range from the check: by marking the range as sensitive, or by making an equal value a secret.
+//! A *check* is a container that examines the masked plan, and cannot judge a value that it does not see. `objects`
+//! calls this module for each entry that it masks, and the status lists the resulting names.
 //!
-//! `objects` calls this for each entry that it masks, and the status lists the resulting names. A *check* is a
-//! container that examines the masked plan, and cannot judge a value that it does not see.
+//! A hidden attribute is listed in two cases:
+//!
+//! - The attribute changes.
+//! - The attribute does not change, but its object is updated and the attribute is newly hidden. If it was hidden
+//!   before, an earlier plan has already listed it.
+//!
+//! Without the second case, an author could change the port of a firewall rule and hide its open address range from the
+//! check. The author would only have to mark the range as sensitive, or make an equal value a secret.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +24,7 @@ use super::{
     shape::Shape,
 };
 
-/// The hidden attributes of the planned side, which `mask` selects. The names contain no keys or indexes.
+/// The attributes that `mask` hides in the value after the change. The names contain no keys or indexes.
 pub(super) fn attributes(entry: &Entry<'_>, mask: &Mask) -> BTreeSet<String> {
     if mask.is_empty() || entry.json["action_reason"] == Reason::ReadBecauseCheckNested.as_str() {
         return BTreeSet::new();
@@ -48,7 +53,8 @@ pub(super) fn attributes(entry: &Entry<'_>, mask: &Mask) -> BTreeSet<String> {
     })
 }
 
-/// Like [`attributes`], for the prior side. A policy can protect an object by a value that it had, such as a tag.
+/// Like [`attributes`], for the value before the change. A check may need that value too, for example to protect every
+/// object that had a certain tag.
 ///
 /// The prior value is passed as both `before` and `after`. Nothing then counts as changed, so only the newly hidden
 /// attributes are listed.
@@ -73,7 +79,7 @@ struct Part<'a> {
     shape: Shape<'a>,
     before: &'a Json,
     after: &'a Json,
-    /// The parts of `before` that the configuration had marked.
+    /// The parts of `before` that the configuration had marked as sensitive.
     marked_before: &'a Mask,
     /// The parts of `after` that the export hides.
     mask: &'a Mask,
@@ -84,7 +90,8 @@ struct Part<'a> {
 struct Search<'a> {
     /// Whether an attribute that does not change is listed if it is newly hidden.
     lists_unchanged: bool,
-    /// The values that the configuration had marked before the change.
+    /// The values that the configuration had marked as sensitive before the change. An earlier plan listed them, so a
+    /// copy of one does not count as newly hidden.
     listed_earlier: Vec<&'a Json>,
     names: BTreeSet<String>,
 }

@@ -1,6 +1,10 @@
-//! Writes what a plan has learned to the state: its record, resolved uncertain changes and refreshed values.
+//! Updates the state after a plan: writes the record, resolves uncertain changes and saves refreshed values.
 //!
-//! The *record* is the operator's own data that is stored with the state, such as provider pins and the baseline.
+//! The *record* is the operator's own data that is stored with the state. It includes the *provider pins*, which are
+//! the selected provider versions, and the *baseline*, with which later plans compare their drift and inputs. A plan's
+//! *findings* are the parts of the baseline that are stored even if the plan is never applied. A change is *uncertain*
+//! if an interrupted apply left its outcome unknown.
+//!
 //! None of these writes needs approval, and no resource leaves the state.
 
 use std::collections::BTreeSet;
@@ -51,6 +55,8 @@ pub(crate) async fn update_state(
     } else {
         0
     };
+    // Record a harmless version of the state in the module's backend. Otherwise, that version would look like another
+    // writer's once the Workspace's state changes.
     if backend.is_unrecorded() {
         let is_approved = false;
         backend.accept(&locked.store, is_approved).await?;
@@ -65,7 +71,8 @@ pub(crate) async fn update_state(
     }
 
     // An empty plan replaces the record. A pending plan only adds its findings, because its provider pins are recorded
-    // when its apply begins. The exception is a state without any record, such as one of format 1.
+    // when its apply begins. If the state has no record yet, as in storage format 1, a pending plan creates one with
+    // its pins and findings.
     if !plan.wants_approval() {
         let record = new_record(session, plan, &explained.baseline);
         locked.store.set_record(record);
