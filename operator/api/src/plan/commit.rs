@@ -26,11 +26,12 @@ pub struct Commit {
     /// Link to the commit, derived from the repository's URL.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
-    /// True if this commit alone is known to have changed the Workspace's files since the previous apply. Otherwise, it
-    /// was the newest commit when they were fetched, and may be unrelated.
+    /// True if this is known to be the only commit that changed the Workspace's files since the previous apply.
+    /// Otherwise, it was the newest commit when the files were fetched, and may be unrelated to the plan.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changed_files: bool,
-    /// True if a plan of these files has been applied or was empty, so that later plans have another cause.
+    /// True if a plan of this commit's files was applied or had no changes. The commit is then not the cause of later
+    /// plans.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub already_applied: bool,
 }
@@ -104,7 +105,7 @@ fn web_url(repository: &str, id: &str) -> Option<String> {
 
     let origin = match url.scheme() {
         "http" | "https" => url.origin().ascii_serialization(),
-        // A host or port that is reserved for SSH does not show where the web pages are.
+        // With a custom port or a host such as `ssh.example.com`, the address of the web server cannot be derived.
         "ssh" if url.port().is_none_or(|port| port == SSH_PORT) && !host.starts_with("ssh.") => {
             format!("https://{host}")
         }

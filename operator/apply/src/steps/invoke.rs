@@ -1,5 +1,8 @@
 //! Invokes an action.
 //!
+//! An invocation comes from an `action_trigger` block, or is *requested* by the user. Its *caller* is the resource
+//! instance for which the action runs. A requested invocation may have no caller.
+//!
 //! Behavior reference: Terraform `node_action_trigger_instance_apply.go`.
 
 use ashlar_config::{ActionTrigger, LifecycleEvent, OnFailure};
@@ -17,7 +20,7 @@ impl ApplyContext<'_> {
         let caller = invocation.caller();
         let span = self.trigger_span(caller.as_ref())?;
 
-        // A destroy action is not evaluated again, because the plan has its final configuration.
+        // An action that a destroy event triggers is not evaluated again, because the plan has its final configuration.
         let config = if caller.as_ref().is_some_and(Caller::is_destroyed) {
             self.engine
                 .report_arguments(self.action_schema(invocation)?, &invocation.config);
@@ -58,7 +61,7 @@ impl ApplyContext<'_> {
         Err(diags)
     }
 
-    /// The entry of the `action_trigger` block that caused an invocation. A requested action has none.
+    /// The source range of the `action_trigger` entry that caused an invocation. A requested invocation has none.
     fn trigger_span(&self, caller: Option<&Caller>) -> Result<Option<Span>, Diags> {
         let Some(caller) = caller.filter(|caller| caller.event.is_some()) else {
             return Ok(None);
@@ -87,9 +90,9 @@ impl ApplyContext<'_> {
 
         if let Some(caller) = caller {
             self.recheck_condition(caller, &module)?;
-            // The configuration is evaluated for this caller only if it can refer to `caller`. That is the case for an
-            // action that is part of an object's change, which always has an `on_failure` setting, and for a requested
-            // action.
+            // So far, `config` was evaluated with an unknown `caller`. Evaluate it again for the two kinds of
+            // invocation that can refer to `caller`: one that runs as part of an object's change (`on_failure` is set),
+            // and a requested one (`event` is not set).
             if caller.on_failure.is_some() || caller.event.is_none() {
                 config = self
                     .config_for_caller(&module, action, caller)
@@ -172,7 +175,7 @@ impl ApplyContext<'_> {
         if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
-    /// Calls the provider once the intent is durable.
+    /// Writes the intent to invoke the action to the journal, and then calls the provider.
     ///
     /// Crash safety: no refresh can show whether an action ran. If the call's outcome is unknown, no outcome is
     /// recorded, so recovery reports the action as uncertain.

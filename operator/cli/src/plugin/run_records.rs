@@ -19,7 +19,8 @@ pub(super) struct RunRecord {
     pub(super) status: RunReport,
 }
 
-/// Returns the Workspaces' own Runs, oldest first, each with its JSON text.
+/// Returns the Runs of the Workspace with this UID, or of all Workspaces in `scope`. They are sorted oldest first, and
+/// each comes with its JSON text.
 pub(super) async fn list(
     client: &Client,
     workspace_uid: Option<&str>,

@@ -194,8 +194,8 @@ pub(super) fn import(block: &mut Reader<'_>) {
     }
     let Some((target, import)) = decoded else { return };
 
-    // A target with a computed key, such as `a.b[each.key]`, can be compared only during planning. The parser
-    // stores such a key as a suffix on another expression, which `operand` returns.
+    // A target with a computed key, such as `a.b[each.key]`, can be compared only during planning. `operand` returns
+    // `Some` only for such a target, because any other target is a plain traversal.
     let has_computed_key = operand(&import.to).is_some();
     if !has_computed_key && !block.builder.imported.insert(target.clone()) {
         let config = target.resource.config();
@@ -272,7 +272,8 @@ fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
 /// Returns the address in a `to` argument without its computed keys. For example, `module.a[each.key].b.c["x"]` yields
 /// `module.a.b.c["x"]`.
 fn static_target(to: &Expr) -> Result<ResourceInstance, Diags> {
-    // The suffixes are listed from right to left, and the last item is the traversal that they follow.
+    // The parser nests each computed key, and the steps after it, as a *suffix* around the expression to its left.
+    // Unwrapping them lists the suffixes from right to left, and ends with the leading traversal (`module.a`).
     let mut suffixes: Vec<_> = successors(Some(to), |expr| operand(expr)).collect();
     let head = suffixes.pop().unwrap_or(to);
     let mut traversal = static_expr::traversal(head)?;

@@ -124,7 +124,7 @@ impl ProviderUse<'_> {
         Some(Diag::error(summary, detail).at(span))
     }
 
-    /// Warns if the block and its provider iterate over the same value.
+    /// Warns if the `module` or `resource` block has the same `for_each` reference as its `provider` block.
     fn check_distinct_for_each(&self, provider_for_each: &Expr) -> Option<Diag> {
         let for_each = self.block_for_each?;
         if !same_reference(for_each, provider_for_each) {

@@ -1,4 +1,5 @@
-//! Decides whether a Workspace's status starts or ends a failure, and how long a failure must last to be reported. Pure.
+//! Decides whether a Workspace's status starts or ends a failure. It also determines the *grace period*, for which a
+//! failure must last before it is reported. This module does no I/O.
 
 use std::time::Duration;
 
@@ -49,6 +50,7 @@ impl Health {
         match ReasonClass::of(reason) {
             _ if view.is_ready() && is_pending => Self::Planned(reason),
             _ if view.is_ready() => Self::UpToDate(reason),
+            // The last plan deferred some changes to the next plan, and has nothing left to apply itself.
             ReasonClass::Waiting(Wait::NextRound) if !is_pending => Self::UpToDate(reason),
             ReasonClass::NeedsApproval | ReasonClass::Waiting(Wait::Schedule | Wait::PlanOnly) => {
                 Self::Planned(reason)

@@ -22,11 +22,15 @@
 //!
 //! # Invariants
 //!
-//! - A commit status succeeds only with a current entry for every Workspace that follows the target branch. `decide/tests` checks
-//!   this for random orders of events.
-//! - A webhook is only a hint, and no comment or commit status approves anything. An incomplete listing closes no pull request.
-//! - An approval survives a merge only with an equal digest, and only if a PullRequest status with a valid MAC reports the merge.
-//! - The task writes nothing to a Workspace, except a request to fetch. The host's token follows no redirect, and never reaches a run.
+//! - A commit status succeeds only if every Workspace that follows the target branch has an up-to-date preview.
+//!   `decide/tests` checks this for random orders of events.
+//! - A webhook only triggers a poll or a fetch. Nothing in its payload is trusted.
+//! - No comment or commit status approves anything.
+//! - A pull request is not considered closed because it is missing from an incomplete listing.
+//! - The approval of a preview counts after the merge only if the new plan has the same digest. In addition, a
+//!   PullRequest status with a valid MAC must report the merge.
+//! - The task writes nothing to a Workspace, except a request to fetch.
+//! - The host's token is never sent to the target of a redirect, and is never passed to a run.
 
 mod act;
 mod comment;

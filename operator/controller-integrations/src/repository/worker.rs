@@ -1,4 +1,6 @@
 //! The loop of a Repository's task: observe, decide, act, and wait until something changes or is due.
+//!
+//! One iteration of the loop is a *step*. The *host* is the Git host, such as GitHub.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -120,14 +122,15 @@ impl Worker<'_> {
         }
     }
 
-    /// Does whatever is due, and returns when to continue. After an error, it is repeated with the same changes.
+    /// Does the work that is due, and returns the time of the next step. `changed` contains the objects that have
+    /// changed since the last successful step.
     async fn step(&mut self, changed: &BTreeSet<ObjectKey>) -> kube::Result<Instant> {
         if let Some(current) = self.task.object::<Repository>().await? {
             // Only the status is updated. If the spec changes, the supervisor replaces this task.
             self.repository.status = current.status;
         }
         if self.connection.update(self.task, &self.repository).await {
-            // The new token may be allowed to write the reports that were rejected.
+            // With the new token, the host may accept the comments and commit statuses that it rejected.
             self.memory.retry_reports();
         }
 

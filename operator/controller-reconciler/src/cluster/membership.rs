@@ -1,7 +1,8 @@
 //! Announces this replica with a Lease, and finds the others with which it divides the Workspaces.
 //!
-//! Each Workspace has one owner among the live replicas. Ownership only divides the work: the state's Lease prevents concurrent
-//! runs while replicas disagree, so a wrong view causes only duplicate or delayed reconciles.
+//! Each Workspace has one owner among the live replicas. Ownership only divides the work. If replicas disagree about an
+//! owner, the state's Lease still prevents concurrent runs, so the disagreement causes only duplicate or delayed
+//! reconciles.
 //!
 //! A replica has a second Lease, its *presence*, which shows that the holder of a state lock is alive. The membership
 //! Lease is separate because it expires sooner, ends when a shutdown begins, and survives a restart of the container.
@@ -38,7 +39,7 @@ pub struct Membership {
     group: String,
     replica: String,
     lease_name: String,
-    /// The version of this replica's Lease at the last list.
+    /// The resource version of this replica's Lease in the last list, or `None` if the Lease did not exist.
     version: Option<String>,
 }
 
@@ -63,7 +64,7 @@ impl Membership {
         }
     }
 
-    /// Updates `ownership` without joining, until the future is dropped.
+    /// Updates `ownership` without announcing this replica to the others, until the future is dropped.
     pub async fn follow(&mut self, ownership: &Ownership) {
         loop {
             tokio::time::sleep(INTERVAL).await;
@@ -111,7 +112,8 @@ impl Membership {
         Ok(())
     }
 
-    /// Returns the other live replicas of the group. It also notes the version of the own Lease, and deletes abandoned ones.
+    /// Returns the other live replicas of the group. It also records the resource version of this replica's Lease, and
+    /// deletes the abandoned Leases of all groups.
     async fn list(&mut self) -> kube::Result<BTreeSet<String>> {
         let leases = self.api.list(&ListParams::default().labels(GROUP_LABEL)).await?;
         let now = ashlar_clock::now();

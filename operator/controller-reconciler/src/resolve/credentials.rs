@@ -16,10 +16,13 @@ use crate::cluster::inputs::service_accounts::wants_kubeconfig;
 /// The names of the generated files. They cannot collide with a user's file, whose name never starts with a dot.
 const KUBERNETES_TOKEN: &str = ".kubernetes-token";
 const KUBECONFIG: &str = ".kubeconfig";
-/// The size limit of secret files. Redaction searches every message for each of their lines.
+/// The limit for the total size of the files from Secrets. It is low because redaction searches every message for each
+/// line of these files.
 const MAX_SECRET_BYTES: usize = 64 * 1024;
 
-/// Adds the Workspace's credential files and kubeconfig to `inputs`. Add the provider configurations first, so that the hash covers them.
+/// Adds the Workspace's credential files and kubeconfig to `inputs`. It also sets the variable `CREDENTIALS_VERSION` to
+/// a hash of all credentials. The caller must add the provider configurations to `inputs` first, so that this hash
+/// covers them.
 pub(super) fn add(
     inputs: &mut RunInputs,
     spec: &WorkspaceSpec,

@@ -1,4 +1,5 @@
-//! Lists the provider settings of a Workspace and of its provider configurations.
+//! Lists the *provider settings* of a Workspace and of its provider configurations. These are the fields that affect
+//! providers, such as environment variables and credential files.
 
 use ashlar_api::{CredentialFile, EnvVariable, InputKind, ValueSource, WorkspaceSpec};
 use ashlar_controller_model::settings::inputs::{ProviderSettings, Setting};
@@ -12,7 +13,8 @@ use super::{
 /// Lists the settings by the path of their field, such as `env.AWS_REGION`. A value from a Secret appears only as the
 /// names of the Secret and its key.
 ///
-/// Call this after the inputs were resolved, because it skips references that cannot be read.
+/// This function silently skips a reference that cannot be read. Call it after resolving the inputs, which reports such
+/// references.
 pub(super) fn list(
     spec: &WorkspaceSpec,
     objects: &ReferencedObjects,

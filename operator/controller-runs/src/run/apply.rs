@@ -1,6 +1,7 @@
 //! Applies a stored plan, after the reconciler has confirmed its approval and the run has verified its digest.
 //!
-//! The run takes these steps:
+//! In this file, the *replica* is the copy of the state in an external backend, not an operator Pod. The run takes
+//! these steps:
 //!
 //! 1. It waits for its sidecars and for a slot in the queue, and locks the state.
 //! 2. It checks the module's backend and the replica for other writers.
@@ -75,8 +76,8 @@ struct Applied {
 }
 
 pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<RunResult, RunError> {
-    // The apply may still have to wait in the queue, after which it needs restarted sidecars. A sidecar can be restarted
-    // only at the moment that it is reserved, so request the restart now.
+    // An apply that has waited needs restarted sidecars, because what they have cached may be outdated. A sidecar can
+    // be restarted only when it is reserved, which happens before the wait in the queue. So always request the restart.
     session.restarts_sidecars.store(true, Ordering::Relaxed);
 
     // Wait for sidecars before taking anything that other runs wait for, and before the approval is confirmed.
@@ -107,7 +108,8 @@ async fn run_admitted(
     locked.unlock().await;
     let Applied { outputs, summary } = applied?;
 
-    // The next decision compares the basis with the stored state, so read that instead of using the one in memory.
+    // The *basis* identifies the inputs and the state after this apply. The reconciler compares it with the stored
+    // state, so it is computed from the stored state and not from the state in memory.
     let stored = peek(session.cached_client(), &slot)
         .await
         .map_err(RunError::with_reason(Reason::Interrupted))?;
@@ -144,8 +146,8 @@ async fn confirm_and_apply(
     apply(session, locked, params, sidecars, report).await
 }
 
-/// Checks the module's backend and the replica for other writers. The report is set if the apply must wait for the
-/// replica, for example because that is locked.
+/// Checks the module's backend and the replica for other writers. Returns a `ReplicaReport` only if the apply must
+/// wait, for example because the replica is locked.
 ///
 /// Fails if the Workspace has no state but a backend may have one, or if the backend has changes that the plan did not
 /// report.
@@ -165,7 +167,8 @@ async fn check_backends(
 
     let (bundle, binding) = match load_verified(session, own, params).await {
         Ok(stored) => (stored.bundle, stored.notes.binding),
-        // An outdated plan is a failure only if the reconciler still wants it applied. Otherwise `confirm` abandons the run.
+        // An outdated plan is a failure only if the reconciler still wants it applied. Otherwise `confirm` abandons the
+        // run.
         Err(error) => {
             locked.confirm(session).await?;
             return Err(error);
@@ -301,12 +304,13 @@ async fn apply(
     plan.previous_state.share_objects(&locked.stored.state);
     plan.prior_state.share_objects(&plan.previous_state);
 
-    // The plan may have been created in PlanOnly mode, which skips this check.
+    // Fail if the resources may be tracked in another state. A plan that was created in `PlanOnly` mode has skipped
+    // this check.
     elsewhere::check_plan(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
     let ephemeral = ephemeral_values(params, inputs, &plan, &bundle)?;
 
-    // Only a plan of format 1 has no record of written files.
+    // `written` is `None` only for a plan in the first storage format, which named its working directory differently.
     let workdir_name = match written {
         Some(_) => session.workdir_name(&bundle, &locked.stored.state),
         None => format_1_name(&session.workspace.uid, &bundle),
@@ -343,8 +347,9 @@ async fn apply(
         .destinations
         .as_ref()
         .map(|reviewed| DestinationCheck::new(&start, reviewed, &hooks));
-    // With a check, the engine calls `begin` itself, after it has compared the providers' settings with the reviewed
-    // ones. The plan of an earlier release has no such settings, so its approval is consumed here.
+    // `begin` consumes the approval. Normally the engine calls it through `check`, after verifying that the providers
+    // use the same hosts and accounts as in the reviewed plan. A plan from an earlier release does not record these
+    // destinations, so it has no `check`, and `begin` is called here.
     if check.is_none() {
         start
             .begin()
@@ -352,6 +357,7 @@ async fn apply(
             .map_err(RunError::with_reason(Reason::ApplyFailed))?;
     }
 
+    // The guard finds the outputs that contain secrets, and so must not appear in the status or in a ConfigMap.
     let guard = OutputGuard {
         exposure: notes.exposure.as_ref(),
         plan: &plan,
@@ -446,7 +452,8 @@ fn ephemeral_values(
     }
 }
 
-/// The record that is stored when the apply begins. It marks the kept files as unfinished until they are stored.
+/// The record that is stored when the apply begins. It marks the *kept files*, which an apply writes and later runs
+/// receive, as unfinished. The mark remains until this apply has stored its files.
 fn initial_record(session: &RunSession, locked: &LockedState, mut baseline: Option<Baseline>) -> StateRecord {
     if let Some(files) = baseline.as_mut().and_then(|baseline| baseline.files.as_mut()) {
         kept_files::UNFINISHED.clone_into(files);

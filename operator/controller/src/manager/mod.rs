@@ -1,7 +1,8 @@
 //! The operator process: validates its settings, wires the reconciler to an executor, and shuts down gracefully.
 //!
-//! Each Workspace has one owner among the live replicas. Ownership only divides the work: the state's Lease prevents concurrent
-//! runs while replicas disagree. Every replica maintains the annotations of namespaces and the status of other kinds.
+//! Each Workspace has one owner among the live replicas. Ownership only divides the work. If replicas disagree about an
+//! owner, the state's Lease still prevents concurrent runs. Every replica maintains the annotations of namespaces and
+//! the status of other kinds.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -161,7 +162,8 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let provider_cache = provider_cache::start(&args.jobs, &key, &cached_client, &resources.runner).await?;
     let (tickets, _provider_cache) = provider_cache.unzip();
     let jobs = job_settings.map(|settings| {
-        // "jobs" is not a valid UID, so no Workspace has the same keys.
+        // The key that signs for Jobs is derived like the keys of a Workspace, with "jobs" in place of the UID. That is
+        // not a valid UID, so no Workspace has the same keys.
         let keys = key.workspace("jobs");
         Arc::new(JobExecutor {
             client: client.clone(),
@@ -300,7 +302,8 @@ async fn options(
 fn plan_queue(args: &OperatorArgs, metrics: &Metrics) -> Arc<FairQueue> {
     /// By default, periodic checks get this many additional slots for each slot of `--concurrency-plan`.
     const CHECK_SLOTS_PER_PLAN_SLOT: u16 = 4;
-    /// An administrator who has set `--concurrency-plan` below this may be protecting a cloud API, so checks get no more slots.
+    /// If `--concurrency-plan` is below this, checks get no additional slots by default, because the administrator may
+    /// have lowered it to protect a cloud API.
     const MIN_SLOTS_FOR_EXTRA_CHECKS: u16 = 8;
 
     let slots = args.concurrency_plan;

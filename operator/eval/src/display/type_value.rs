@@ -3,7 +3,7 @@
 use ashlar_value::{Type, Value};
 
 /// A type is represented as an object whose only attribute has this name and contains the formatted type. No other
-/// object uses the name, so only a parameter that accepts any value accepts a type.
+/// object has this attribute. A type can therefore be passed only to a parameter that accepts any value.
 pub(crate) const TYPE_ATTRIBUTE: &str = "\u{0}type";
 
 /// Returns the result of `type(value)`.

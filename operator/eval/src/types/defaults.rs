@@ -116,8 +116,8 @@ impl Defaults {
     }
 }
 
-/// Replaces a null attribute with its default. An unknown attribute is refined as not null, because the default would
-/// replace a null, unless the default itself can be null.
+/// Replaces a null attribute with its default. If the default is not null, the attribute can never end up null, so an
+/// unknown attribute is refined as not null.
 fn fall_back(member: &mut Value, default: &Value) {
     match member.data() {
         Data::Null(_) => *member = default.clone(),

@@ -199,14 +199,18 @@ impl Installer {
         let installer = self.clone();
         let location = location.clone();
         let request = request.clone();
-        let key = expected.key();
+        let signing_key = expected.key();
         // The task owns the archive, so the slot is held until unpacking ends even if the caller is canceled.
         let result = run_blocking(move || {
             let installed = installer.verify_and_cache(&mut archive.file, &expected, &location, &request)?;
             Ok((installed, archive))
         });
         let result = result.await?;
-        notify(InstallEvent::Fetched(provider.clone(), version.clone(), key));
+        notify(InstallEvent::Fetched(
+            provider.clone(),
+            version.clone(),
+            signing_key,
+        ));
         Ok(result)
     }
 
@@ -228,7 +232,8 @@ impl Installer {
             wanted: expected,
         };
 
-        // Check `zh:` hashes before unpacking. An `h1:` hash needs the files, so it is checked before the commit.
+        // Check `zh:` hashes before unpacking. An `h1:` hash needs the files, so it is checked after unpacking, before
+        // the files enter the cache.
         expected.verify_archive(&archive).map_err(mismatch)?;
         request.check_archive(&archive)?;
 

@@ -1,4 +1,5 @@
-//! A uniform tree view of a schema, so that rules do not need a separate traversal for each kind of nesting.
+//! A uniform tree view of a schema. With it, code that traverses a value needs no separate case for each kind of
+//! nesting.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -36,7 +37,7 @@ impl<'s> SchemaNode<'s> {
         }
     }
 
-    /// How the node's objects are arranged.
+    /// Whether the node holds a single object, or a list, set or map of objects.
     pub(super) fn nesting(self) -> Nesting {
         match self {
             Self::Blocks(nested) => nested.nesting,
@@ -60,6 +61,8 @@ impl<'s> SchemaNode<'s> {
         }
     }
 
+    /// Returns whether the node is a plain attribute or a value inside one, so that the schema defines no fields for
+    /// it.
     pub(super) fn is_leaf(self) -> bool {
         matches!(self.element(), Self::Plain)
     }
@@ -147,7 +150,8 @@ impl<'s> SchemaNode<'s> {
         }
     }
 
-    /// Finds the counterpart of a child in another value of this node. Only collection elements can be missing.
+    /// Returns the child of `value` at `step`. `child` is that child's node, as `children` returns it. The result is
+    /// `None` only for a missing collection element, because an object has all of its fields.
     pub(super) fn lookup(self, value: &Value, step: &PathStep, child: Self) -> Option<Value> {
         match step {
             PathStep::Attr(name) if self.is_object() => Some(attribute_of(value, name, || child.ty())),

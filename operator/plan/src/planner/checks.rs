@@ -2,7 +2,7 @@
 //!
 //! The walk records a result for each instance whose conditions it evaluates. A plan must also list each *declaration*
 //! (a resource, output, variable or `check` block) that has conditions but no such result, for example because of
-//! `count = 0`. Its entry is *vacant*: it has a status, but stands for no object.
+//! `count = 0`. Such a declaration gets a *vacant* result, which has a status but describes no instance.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -70,8 +70,9 @@ fn declaration_of(address: &str) -> String {
 
 /// The check results of a destroy plan.
 ///
-/// A destroy validates only the variables that are in the `needed` graph, so only their results are retained. All others
-/// become unknown. A removed root output is listed as a checked object, and every other declaration as vacant.
+/// A destroy validates only the variables in the `needed` graph, so only the results of these variables are retained.
+/// Every other declaration gets the status unknown. A destroy without targeting removes the root outputs, so their
+/// results are ordinary ones. The other unknown results are vacant.
 pub(super) fn destroy_checks(
     tree: &Tree,
     selection: &Selection,

@@ -1,4 +1,5 @@
-//! Evaluates `import` blocks. They are expanded in each instance of their module when their target resource is visited.
+//! Evaluates `import` blocks. When the graph walk visits a resource, the blocks that import into it are evaluated once
+//! for each instance of the module that declares them.
 //!
 //! Behavior reference: Terraform `internal/terraform/eval_import.go`, `node_resource_plan.go`.
 
@@ -32,8 +33,8 @@ pub(crate) struct ImportTargets {
 impl ImportTargets {
     /// The import for an instance that has no object, if there is one.
     ///
-    /// If the targets of an `import` block are unknown, the instance may be one of them and must not be created. It then
-    /// gets an import with an unknown ID, which defers it.
+    /// If the targets of an `import` block are unknown, the instance may be one of them and must not be created. The
+    /// result is then an import with an unknown ID, which defers the instance to a later plan.
     pub(crate) fn of(&self, address: &ResourceInstance) -> Option<Importing> {
         if let Some(importing) = self.known.get(address) {
             return Some(importing.clone());
@@ -74,8 +75,9 @@ pub(crate) fn targets(
     for blocks in all_blocks.chunk_by(|(module, _), (next_module, _)| module == next_module) {
         let (declaring_module, _) = blocks[0];
         for module in engine.values.known_instances(declaring_module) {
-            // An import in a child module is evaluated only if its target is selected and no outer module imports into
-            // it. With targeting, the values that the other imports refer to can be unknown.
+            // An import in the root module is always evaluated. An import in a child module is skipped if an outer
+            // module already imports into its target. It is also skipped if targeting excludes its target, because the
+            // values that it refers to can then be unknown.
             let is_needed = |to: &ResourceInstance| {
                 module.address.is_root() || (selection.includes(to) && result.of(to).is_none())
             };
@@ -92,7 +94,8 @@ pub(crate) fn targets(
     into_result(diags).map(|_| result)
 }
 
-/// Evaluates the blocks of one module instance. Fails only if an evaluation limit is exceeded.
+/// Evaluates the `import` blocks of one module instance. Fails only if an evaluation limit is exceeded, and adds all
+/// other errors to `diags`.
 fn targets_in<'i>(
     engine: &Engine<'_>,
     module: &ModuleValues<'_>,
@@ -181,7 +184,8 @@ fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
     error.with_values(describe_references(for_each, scope, ErrorCause::Unknown))
 }
 
-/// Reports imports into undeclared resources that the walk did not visit. Validation rejects those of child modules.
+/// Reports imports into undeclared resources that the walk did not visit. Only the imports of the root module are
+/// checked here, because validation rejects such an import in a child module.
 pub(crate) fn unvisited_errors(tree: &Tree, visited: &Graph<Node>) -> Diags {
     let imports = tree.root().imports.iter();
     let unvisited = imports.filter(|import| {
@@ -280,8 +284,8 @@ fn evaluate_importing(
     }
 }
 
-/// Marks the whole value as sensitive if any part is sensitive or ephemeral. The plan stores it for apply but never
-/// shows it.
+/// Marks the whole value as sensitive if any part is sensitive or ephemeral. The plan stores the value for the apply,
+/// but never shows it.
 fn mark_whole_if_sensitive(value: Value) -> Value {
     match value.unmark_deep() {
         (plain, marks) if marks.is_empty() => plain,

@@ -1,8 +1,12 @@
 //! The providers of one run, which are started on demand.
 //!
 //! Without a pool, as in the CLI, the process that returned a schema is kept as a *spare*. The next start of that
-//! provider takes the spare, so a provider that is used once starts once. With a pool, processes are taken from the pool
-//! and returned to it.
+//! provider takes the spare, so a provider that is used once starts once. With a pool, processes are taken from the
+//! pool and returned to it.
+//!
+//! A *tenant* is the owner of a run, such as a Workspace. The pool reuses a process only for the same tenant. A *check*
+//! is a periodic drift check, and *shared* checks use the same processes concurrently. The *memory gate* delays the
+//! start of a process until enough memory is free.
 //!
 //! - `start`: attaches to a sidecar, starts a binary, or takes a process from the pool
 //! - `schemas`: obtains schemas from the cache or from a process
@@ -102,7 +106,8 @@ struct ProviderSlot {
     validations: OnceLock<Arc<ValidationCache>>,
     /// Whether this run took a configured process from the pool.
     reused_configured: AtomicBool,
-    /// Whether a pooled process returned an error during validation.
+    /// Whether a pooled process returned an error during validation. `release_unconfigured` then closes the process
+    /// instead of keeping it as the spare.
     validation_failed: AtomicBool,
 }
 
@@ -193,7 +198,8 @@ impl Plugins {
         self
     }
 
-    /// Returns the run's options, with the provider's private inputs. A check also gets the settings of [`go_runtime`].
+    /// Returns the run's options, with the provider's private inputs. A drift check also gets the settings of
+    /// [`go_runtime`].
     fn options_for(&self, provider: &ashlar_addr::Provider) -> PluginOptions {
         let mut options = self.options.clone();
         if let Some(private) = self.private.get(provider) {
@@ -219,7 +225,8 @@ impl Plugins {
         self
     }
 
-    /// Sets the run's purpose. Call this before [`Self::with_pool`]. Checks wait for memory behind other runs.
+    /// Sets the run's purpose. Call this before [`Self::with_pool`]. When memory is scarce, drift checks wait behind
+    /// other runs.
     pub fn with_purpose(mut self, purpose: Purpose) -> Self {
         if let Purpose::SharedCheck { directory } = &purpose {
             // A shared process serves several Workspaces, so it must not see the files of any of them. An empty directory

@@ -231,7 +231,8 @@ fn changed_error(planned: &ProviderPin, reason: &str) -> Diag {
     Diag::error("Provider changed since the plan was made", detail)
 }
 
-/// Finds the binaries that a plan was created with. `locks` only selects their registry; the plan's digests verify them.
+/// Finds the binaries that a plan was created with. `locks` is used only to choose the registry of each provider. The
+/// binaries are verified against the digests in the plan.
 pub(crate) async fn select_planned(
     settings: &Settings,
     plan: &Plan,

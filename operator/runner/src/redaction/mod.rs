@@ -3,6 +3,9 @@
 //! The secrets are the sensitive and ephemeral parts of the variables and the state, and the values of the run's
 //! environment variables. More are added during the run, as arguments are evaluated and providers respond.
 //!
+//! A `SecretListener` adds them. It takes a configuration and a result, and adds the texts of the result that are not
+//! in the configuration. With a null configuration, it adds the whole result.
+//!
 //! - `secret_forms`: the credentials inside a structured secret, and the encoded forms of a secret
 //! - `public_keys`, `private_keys`: the lines that a private key shares with its public key, which are not secret
 
@@ -136,9 +139,11 @@ impl Hooks for RedactingHooks<'_> {
 struct Secrets {
     /// Every string that is pending or in a set.
     seen: HashSet<String>,
-    /// The whole secrets, whose lines and encoded forms have been added.
+    /// The secrets as they were passed to `add`. Unlike `seen`, this omits the lines and encoded forms derived from
+    /// them.
     expanded: HashSet<String>,
-    /// The lines of secrets that can also occur in a public key or a certificate. They are not redacted there.
+    /// The lines of secrets that can also occur in a public key or a certificate. Such a line is not redacted where it
+    /// is part of a public key or a certificate.
     shareable: HashSet<String>,
     /// The strings that are not in a set yet.
     pending: Vec<String>,
@@ -264,7 +269,8 @@ impl Secrets {
         }
     }
 
-    /// Moves the pending strings into a new set, together with the sets that are not at least twice as large.
+    /// Moves the pending strings into a new set. The new set absorbs each existing set that is less than twice its
+    /// size.
     fn build(&mut self) {
         let mut texts = std::mem::take(&mut self.pending);
         if texts.is_empty() {
@@ -283,7 +289,8 @@ impl Secrets {
         self.build();
 
         let mut spans: Vec<Range<usize>> = Vec::new();
-        // Whether every match is a line that a public key can contain too, and not a whole secret.
+        // Remains true while every match is a line that can also occur in a public key. A match of a whole secret makes
+        // it false.
         let mut is_shareable = true;
         for set in &self.sets {
             // Without an automaton the secrets cannot be located, so hide the whole text.

@@ -1,5 +1,8 @@
 //! Reads the outputs of other states for `terraform_remote_state`, with the permissions of one run.
 //!
+//! A *confined* run, as in the operator, can read no file outside its source. A *local* run can read any file, as in
+//! Terraform. The `local` backend is unrelated to this distinction, and is available to both.
+//!
 //! - `backends`: downloads and decodes the states of the backends that are reached over HTTP
 //! - `hcp`: does the same for HCP Terraform
 //! - `access`: the client, and the choice of credentials for a backend
@@ -106,8 +109,8 @@ impl RemoteStates {
     /// Reads the outputs of a state. In a confined run, also caches them, charges them to the run's budget, and registers
     /// their secrets for redaction.
     ///
-    /// A local run drops sensitivity marks, as Terraform does. A confined run preserves them, because more users can
-    /// read a Workspace's status than the state's Secret.
+    /// A local run drops sensitivity marks, as Terraform does. A confined run preserves them. Otherwise a sensitive
+    /// output could appear in a Workspace's status, which more users can read than the state's Secret.
     async fn read_for_run(&self, location: Location, workspace: &str) -> Result<Outputs, String> {
         let workspace = if workspace.is_empty() {
             "default"

@@ -23,7 +23,7 @@ pub struct Pin {
     /// The module's subdirectory in the package, or empty for the root.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub folder: String,
-    /// The leading part of that subdirectory, as the registry returned it. It may contain wildcards.
+    /// The leading part of `folder` that comes from the registry's download address. It may contain wildcards.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub package_folder: String,
 }
@@ -41,8 +41,9 @@ const PUBLIC_PARAMETERS: [&str; 9] = [
     "versionId",
 ];
 
-/// Identifies the package of a source, without its subdirectory or any secret. If an omitted part could select
-/// different content, a hash is appended so that the names differ.
+/// Identifies the package of a source, without its subdirectory or any secret. The name omits the user name and unknown
+/// query parameters, which may be secrets. These can also select different content, so a source that has them gets a
+/// hash at the end of its name.
 pub fn package_name(source: &ModuleSource) -> String {
     match source {
         ModuleSource::Local(path) => path.to_string(),

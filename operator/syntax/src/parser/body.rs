@@ -1,4 +1,5 @@
-//! Parses bodies, which consist of arguments and blocks. After an invalid item, parsing continues with the next one.
+//! Parses bodies, which consist of arguments and blocks. Both are called *items*. After an invalid item, parsing
+//! continues with the next one.
 
 use std::{collections::HashSet, sync::Arc};
 
@@ -40,7 +41,8 @@ const BLOCK_WEIGHT: u32 = 2;
 /// The messages for a missing brace.
 struct BraceErrors {
     summary: &'static str,
-    /// Details for tokens that indicate a specific mistake. They are reported even during recovery.
+    /// Details for tokens that indicate a specific mistake. They are reported even after an earlier syntax error,
+    /// whereas `fallback` is then suppressed.
     hints: [(Kind, &'static str); 2],
     fallback: &'static str,
 }
@@ -104,6 +106,7 @@ impl Parser<'_> {
     /// Reads a file's body. Each iteration handles one line, which adds an item, opens a block or closes one.
     pub(crate) fn body(&mut self) -> Body {
         let mut current = OpenBody::new(self.last_span());
+        // The blocks that are still open, outermost first, each with the body that contains it.
         let mut ancestors: Vec<(OpenBody, Block)> = Vec::new();
 
         loop {

@@ -1,7 +1,10 @@
 //! Building blocks for grammar rules: optional tokens, required tokens and error propagation.
 //!
 //! A rule that cannot continue returns [`Abort`]. The rule that owns the enclosing brackets passes the result to
-//! [`Parser::close`], which resynchronizes the parser.
+//! [`Parser::close`], which skips to the closing bracket.
+//!
+//! Once the parser has skipped input, it is in *recovery*. It may misread the input that follows, so it suppresses most
+//! further errors.
 
 use ashlar_diag::Span;
 
@@ -34,7 +37,7 @@ impl Parser<'_> {
         self.at_word(word).then(|| self.bump())
     }
 
-    /// Reports an error, even during recovery. Its context extends from `from` through `at`.
+    /// Reports an error at `at`, even during recovery. If `from` is set, the source context of the error starts there.
     pub(super) fn report(&mut self, at: Span, from: Option<Span>, (summary, detail): Message<'_>) {
         self.error(at, from.map(|from| between(from, at)), summary, detail);
     }
@@ -57,7 +60,7 @@ impl Parser<'_> {
         self.eat(kind).ok_or_else(|| self.unexpected(from, message))
     }
 
-    /// Fails if an error since `mark` left the parser at an unreliable position.
+    /// Fails if an error after the checkpoint `mark` left the parser at an unreliable position.
     pub(super) fn check_since(&self, mark: usize) -> Parsed<()> {
         if self.failed_since(mark) {
             Err(Abort)

@@ -9,7 +9,7 @@ pub fn mismatch(from: &Type, to: &Type) -> String {
     explain(Marks::NONE, from, to)
 }
 
-/// Like [`mismatch`], for a value whose keys have the marks `keys`.
+/// Like [`mismatch`], but hides map keys in the message if their marks, `keys`, are sensitive or ephemeral.
 pub(super) fn explain<'t>(keys: Marks, mut from: &'t Type, mut to: &'t Type) -> String {
     let mut location = String::new();
     while let Some(part) = find_part(keys, from, to) {
@@ -34,7 +34,8 @@ impl<'t> Part<'t> {
     }
 }
 
-/// The part to report, or `None` if the location ends here.
+/// The element or attribute of `from` that prevents the conversion, or `None` if the mismatch is in these two types
+/// themselves.
 fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<Part<'t>> {
     use Type::{List, Map, Object, Set, Tuple};
     let element = |index: usize, source: &'t Type, target: &'t Type| {
@@ -75,7 +76,7 @@ fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<Part<'t>> 
     }
 }
 
-/// Describes the two types at the end of the location.
+/// Describes the mismatch between two types for which `find_part` finds no inner part.
 fn reason(from: &Type, to: &Type) -> String {
     use Type::{Bool, List, Map, Number, Object, Set, Tuple};
     let general = || format!("expected {}, found {}", to.friendly_name(), from.friendly_name());

@@ -158,7 +158,7 @@ fn print_new_lines(report: &RunReport, printed: &mut i64, printer: &Printer) {
     }
 }
 
-/// Prints the recorded checks with their output, which needs the permission to read Plans.
+/// Prints the results of the run's policy checks. Showing their output requires the permission to read Plans.
 async fn print_checks(client: &Client, spec: &RunSpec, report: &RunReport, printer: &Printer) {
     let to_result = |check: &RunCheck| CheckResult {
         rule: check.rule.clone(),
@@ -192,7 +192,8 @@ fn conclusion(report: &RunReport) -> String {
     text
 }
 
-/// Removes the diagnostics in `shown` from a failure message, which can repeat them in truncated form or as a count.
+/// Removes from a failure message the diagnostics that `shown` already contains. The message can repeat a diagnostic in
+/// truncated form, or count several as `(and 2 more errors)`.
 fn without_shown(message: &str, shown: &str) -> String {
     let is_shown = |entry: &str| {
         !shown.is_empty() && (shown.contains(entry.trim_end_matches('…')) || omitted_errors::is_count(entry))

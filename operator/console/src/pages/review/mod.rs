@@ -1,4 +1,4 @@
-//! The review of one plan. Its address contains the digest, so the page never turns into that of another plan.
+//! The review of one plan. The page's URL contains the plan's digest, so a URL always shows the same plan.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -141,6 +141,7 @@ pub(super) async fn page(
     } else {
         None
     };
+    // The reason why this user's approval would not count, if there is one.
     let objection = user.and_then(|user| obstacles::why_ignored(subject.obstacles, &user));
     let decisions = decisions::of(
         &digest,
@@ -148,7 +149,7 @@ pub(super) async fn page(
         &CountedDecisions::of(&subject, approval_status),
     );
 
-    // An approval withdraws the user's rejection, even if it does not count.
+    // An approval that does not count is still useful after a rejection, because it withdraws the user's rejection.
     let has_rejected = decisions
         .iter()
         .any(|decision| decision.user == access.user.name && !decision.is_approval);
@@ -204,7 +205,8 @@ pub(super) async fn text(
     Ok(([(CONTENT_TYPE, "text/plain; charset=utf-8")], body).into_response())
 }
 
-/// The plan's full digest. A URL omits the prefix `sha256:`, but has the whole identifier of a provisional preview.
+/// The plan's full digest, with the prefix `sha256:` that a URL omits. A *provisional* preview, which depends on
+/// outputs that are not known yet, has an identifier instead of a digest. A URL contains that identifier in full.
 fn digest_of(target: &Target) -> String {
     if target.digest.starts_with(PROVISIONAL_PREFIX) {
         target.digest.clone()
@@ -245,7 +247,9 @@ struct ComparisonRequest<'a> {
 }
 
 impl ComparisonRequest<'_> {
-    /// Compares with the chosen plan, or else with an approved preview that no longer counts, or else with the predecessor.
+    /// Compares the subject with the plan that the user has chosen. Without a choice, it uses an approved preview whose
+    /// digest differs from the subject's, because that approval no longer counts. Without such a preview, it uses the
+    /// plan that the subject replaced.
     async fn compare(
         self,
         console: &Console,

@@ -1,6 +1,8 @@
-//! The rows of a review. Each is a group of identical changes, or a single change. Pure.
+//! The rows of a review. Each row shows a group or a single change. This module does no I/O.
 //!
-//! An *outlier* is a group that differs from a much larger group of the same block. The page shows outliers first.
+//! A *group* consists of the changes of one resource block that have the same actions and cause, and that change the
+//! same attributes. An *outlier* is a group that differs from a much larger group of the same block. The page shows
+//! outliers first.
 
 use ashlar_review::{Action, ChangeList, Entry, Group, Section};
 
@@ -20,7 +22,7 @@ pub(super) struct Row<'a> {
 }
 
 impl<'a> Row<'a> {
-    /// The groups that differ from most changes of their block, whatever the filters.
+    /// The rows of all outliers. The filters do not apply to them.
     pub(super) fn outliers(list: &'a ChangeList) -> Vec<Self> {
         let mut rows = Vec::new();
         for (position, group) in list.groups.iter().enumerate() {
@@ -70,13 +72,13 @@ impl<'a> Row<'a> {
         clip(name, MAX_NAME_CHARS)
     }
 
-    /// Such as `Update, Import`.
+    /// The actions of the row's changes, such as `Update, Import`.
     pub(super) fn label(&self) -> String {
         let labels: Vec<_> = self.first().actions().map(Action::label).collect();
         labels.join(", ")
     }
 
-    /// Such as `3 of 287 identical`. A single change has none.
+    /// How many members the row has and how alike they are, such as `3 of 287 identical`. `None` for a single change.
     pub(super) fn likeness(&self) -> Option<String> {
         let likeness = self.group.likeness().filter(|_| self.is_group())?;
         Some(match self.members.len() {

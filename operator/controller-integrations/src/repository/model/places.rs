@@ -1,4 +1,7 @@
-//! Applies `maxOpen`. The files of every pull request are compared, but only one that has a *place* is planned.
+//! Applies `maxOpen`, which limits the number of open pull requests that are planned.
+//!
+//! A *place* is one of these `maxOpen` slots. Every pull request is compared with the Workspaces' files, but only a
+//! pull request that has a place is planned. An *entry* is the preview of one pull request for one Workspace.
 
 use ashlar_api::{PreviewPhase, WorkspacePreview};
 use ashlar_status::released_text;
@@ -10,8 +13,8 @@ use crate::preview::{basis::Caveat, entry};
 pub(crate) const AT_LIMIT: &str =
     "Waiting for a preview, because other pull requests use the Repository's spec.pullRequests.maxOpen.";
 
-/// Whether the pull request counts towards `maxOpen`. One that affects no Workspace does not, because it only needs its
-/// commit status. A fork always counts, because anyone can open one.
+/// Whether the pull request counts towards `maxOpen`. A pull request that affects no Workspace does not count, because
+/// it needs only a commit status. A pull request from a fork always counts, because anyone can open one.
 pub(crate) fn needs_place(request: &TrackedRequest) -> bool {
     request.status.fork || request.followed().next().is_some()
 }
@@ -25,7 +28,8 @@ fn is_queued(entry: &WorkspacePreview) -> bool {
         && (Caveat::Queued.applies_to(entry) || released_text::preview_limit::is_queued(entry))
 }
 
-/// Gives the free places to the newest pull requests. One that has been planned keeps its place, also after a restart.
+/// Gives the free places to the newest pull requests. A pull request that has been planned keeps its place, also after
+/// a restart.
 pub(crate) fn assign(memory: &mut Memory, limit: usize) {
     let mut open: Vec<&mut TrackedRequest> = memory.open_mut().collect();
     for request in &mut open {

@@ -32,15 +32,17 @@ pub(crate) struct Targets {
 pub(crate) struct Target {
     pub(crate) workspace: Arc<Workspace>,
     pub(crate) branch: Branch,
+    /// If the source is a Flux GitRepository, the settings that select the files of its artifact.
     pub(crate) flux: Option<FluxFilter>,
     pub(crate) unavailable: Option<Unavailable>,
     /// Whether the Workspace has stopped fetching its branch, for example because it is suspended or its fetch has failed.
     pub(crate) is_stalled: bool,
-    /// The branch's commit, if the Workspace is stalled at another one.
+    /// The branch's latest commit, if the Workspace is stalled and has not fetched that commit.
     pub(crate) unfetched: Option<String>,
 }
 
-/// Why this operator cannot plan a Workspace. The serialized names enter a stored hash, so they never change.
+/// Why this operator cannot plan a Workspace. The serialized names are part of a stored hash, so they must never
+/// change.
 #[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
 pub(crate) enum Unavailable {
     #[serde(
@@ -64,6 +66,7 @@ impl Unavailable {
 
 /// How a Workspace relates to others.
 pub(crate) struct WorkspaceRelations {
+    /// The dependencies in `declared`, and the former ones that its resources still use.
     pub(crate) dependencies: BTreeSet<WorkspaceKey>,
     /// The dependencies that its spec names.
     pub(crate) declared: BTreeSet<WorkspaceKey>,
@@ -72,16 +75,17 @@ pub(crate) struct WorkspaceRelations {
     pub(crate) writes: BTreeSet<(InputKind, String)>,
     /// The namespaces in `spec.outputs.shareWith`.
     pub(crate) shared_with: Vec<String>,
-    /// The Repository that it names instead, although its source has this one's URL.
+    /// The other Repository that the Workspace names in `spec.pullRequests`, although its source has this Repository's
+    /// URL.
     pub(crate) other_repository: Option<String>,
 }
 
 /// How a branch relates to those that the targets follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Following {
-    /// A Workspace follows this branch, or the branch of no Workspace is known.
+    /// A target follows this branch, or no target has a known branch.
     Target,
-    /// The Workspaces follow only other branches.
+    /// The targets follow only other branches.
     Others,
 }
 
@@ -112,7 +116,8 @@ impl Target {
             ))
         });
         let mut files = json!([metadata.uid, metadata.generation, inputs, source, self.flux]);
-        // A preview merges into the branch's current commit, whose changes a stalled Workspace's status does not show.
+        // A preview merges the pull request into the branch's latest commit. The status of a stalled Workspace does not
+        // reflect that commit, so the commit itself must be hashed.
         if self.unfetched.is_some() || self.unavailable.is_some() {
             files = json!([files, self.unfetched, self.unavailable]);
         }
@@ -154,8 +159,8 @@ impl Target {
 impl Targets {
     /// Whether a pull request may have been merged since `before`, so that the host should be polled now.
     ///
-    /// That is the case if a Workspace has fetched another commit, and that commit either changes its files or was not
-    /// known to any Workspace on its branch.
+    /// That is the case if a target has fetched another commit, and one of two conditions holds. Either the commit
+    /// changes the target's files, or no target on the same branch had fetched it in `before`.
     pub(crate) fn may_reveal_merge(&self, before: &Self) -> bool {
         let known: BTreeSet<_> = before
             .by_name
@@ -199,7 +204,8 @@ impl Targets {
         }
     }
 
-    /// Whether `follows` is conclusive for every target.
+    /// Whether no target is still waiting for the name of the default branch. Until then, `follows` can wrongly be
+    /// false.
     pub(crate) fn are_resolved(&self) -> bool {
         self.by_name
             .values()
@@ -222,7 +228,7 @@ impl Targets {
             .collect()
     }
 
-    /// The Workspaces of the followers, sorted by name.
+    /// The Workspaces of the targets that follow `branch`, sorted by name.
     pub(crate) fn workspaces_on(&self, branch: &str) -> Vec<&Workspace> {
         self.followers(branch)
             .into_iter()

@@ -26,7 +26,8 @@ enum Policy {
     PlanApproval,
 }
 
-/// The inputs and the state. A plan is identified by the version that it was created from, as it is by its digest.
+/// A version of the Workspace's inputs and state. The model identifies a plan by the version that the plan was created
+/// from, so a version also serves as the plan's digest.
 #[derive(Clone, Copy, Debug, Default, Hash, PartialEq, Eq, PartialOrd, Ord)]
 struct Version {
     inputs: u8,
@@ -50,6 +51,7 @@ impl Version {
     }
 }
 
+/// A condition that can prevent an apply. The model has at most one at a time.
 #[derive(Clone, Copy, Debug, Hash, PartialEq, Eq)]
 enum Block {
     Suspend,
@@ -57,10 +59,11 @@ enum Block {
     Rejection,
     Freeze,
     Window,
-    /// An edit of a check's files, or a new round, has invalidated its result.
+    /// A check must run again, because its files were edited or a user requested a reconcile.
     PendingCheck,
     InconclusiveCheck,
-    /// Unlike the others, this and the next two do not prevent an approved apply.
+    /// A check passed without seeing a masked value. This block, `Hold` and `StateInUse` only require an approval. The
+    /// other blocks also prevent an approved apply.
     MaskedValue,
     Hold,
     /// The plan is a destroy, and another Workspace names the state.
@@ -81,7 +84,8 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// The interrupted plan whose remaining changes the pending plan has. `observe` provides this to the gate.
+    /// The plan of an interrupted apply, if the pending plan consists of the changes that this apply left. An approval
+    /// of the interrupted plan then also covers the pending plan.
     fn continued(&self) -> Option<Version> {
         let (plan, begun) = self.plan.zip(self.begun)?;
         let is_remainder = plan.inputs == begun.inputs && plan.applies_begun > begun.applies_begun;
@@ -97,13 +101,14 @@ impl Cluster {
 enum Run {
     #[default]
     None,
-    /// The status does not have this plan yet.
+    /// The replica has created this plan, but has not written it to the status yet.
     Planned(Version),
     /// An apply is waiting for the lock.
     Queued(Version),
     Applying,
 }
 
+/// One state of the model: the cluster, the view that the replicas have of it, and the run of each replica.
 #[derive(Clone, Debug, Default, Hash, PartialEq)]
 struct World {
     cluster: Cluster,
@@ -113,6 +118,7 @@ struct World {
     edits: u8,
     /// The plan of the latest apply, and the objects at the moment it was confirmed.
     confirmed: Option<(Version, Cluster)>,
+    /// Whether the confirmation under the lock cancelled an apply in the last step.
     has_cancelled: bool,
 }
 
@@ -121,6 +127,7 @@ enum Edit {
     Inputs,
     Approve(Option<Version>),
     Block(Option<Block>),
+    /// A user acknowledges the uncertain change.
     Settle,
 }
 
@@ -141,7 +148,7 @@ enum Action {
 
 struct GateModel {
     policy: Policy,
-    /// By the objects and whether the lock is held. Many worlds have the same objects.
+    /// Caches the decisions, because many worlds have the same cluster. The `bool` is whether the lock is held.
     decisions: Mutex<HashMap<(Cluster, bool), Decision>>,
 }
 
@@ -221,14 +228,14 @@ impl Model for GateModel {
     }
 
     fn actions(&self, world: &World, actions: &mut Vec<Action>) {
-        // The properties have been checked for the last apply.
+        // Stop exploring once the last permitted apply has begun. The properties have already been checked for it.
         if world.cluster.version.applies_begun == MAX_APPLIES {
             return;
         }
         if world.edits < MAX_EDITS {
             use Block::{Denial, Freeze, Hold, Rejection, StateInUse, Suspend, Window};
             let blocks = [Suspend, Denial, Rejection, Freeze, Window, Hold, StateInUse].map(Some);
-            // Checks can only be the last edit, which bounds the number of states.
+            // Only the last edit can add a block that comes from a check. This limits the number of states.
             let checks = [Block::PendingCheck, Block::InconclusiveCheck, Block::MaskedValue].map(Some);
             let checks = checks.into_iter().filter(|_| world.edits + 1 == MAX_EDITS);
             let blocks = blocks.into_iter().chain(checks).chain([None]).map(Edit::Block);

@@ -1,7 +1,7 @@
 //! The hashes of all files and directories of a downloaded source.
 //!
-//! `known` uses a [`Listing`] to find out whether a new revision differs from an earlier one at the paths that a
-//! Workspace reads. If it does not, the Workspace's modules need not be loaded again.
+//! The module `known` uses a [`Listing`] to find out whether a new revision differs from an earlier one at the paths
+//! that a Workspace reads. If it does not, the Workspace's modules need not be loaded again.
 
 use std::{collections::HashMap, fs, io, os::unix::fs::PermissionsExt, path::Path};
 
@@ -12,7 +12,8 @@ use serde_json::json;
 
 use super::flights::{Key, key_of};
 
-/// How much of a directory is read. A file always counts with its content and mode.
+/// How much of a directory a Workspace reads. For a file, the depth is ignored: its content and executable bit always
+/// count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Depth {
     /// Only whether it exists.
@@ -35,9 +36,9 @@ enum Node {
 }
 
 pub(super) struct Listing {
-    /// By the hash of the path, so that the size depends only on the number of entries.
+    /// The entries, keyed by the hash of their path, so that long paths do not use more memory.
     nodes: HashMap<Key, Node>,
-    /// Covers the entries and submodules that the download lacks.
+    /// A hash of the entries that could not be unpacked, and of the submodules that the download lacks.
     omissions: Key,
 }
 
@@ -102,7 +103,8 @@ impl Listing {
                     all.update(b"n").update(names.as_bytes())
                 }
                 (Some(Node::Directory { tree, .. }), Depth::Tree) => all.update(b"t").update(tree.as_bytes()),
-                // A path below a file has another error than a missing one.
+                // Reading a path below a file fails with a different error than reading a missing path, so the hashes
+                // differ too.
                 (None, _) if parents(path).any(|parent| matches!(node(parent), Some(Node::File(_)))) => {
                     all.update(b"b")
                 }

@@ -22,11 +22,11 @@ impl Evaluator<'_> {
         &self,
         expr: &Expr,
         call: &Call,
-        names: &Parameters<'_>,
+        parameters: &Parameters<'_>,
         frame: &Frame<'_>,
         diags: &mut Diags,
     ) -> Option<Vec<Arg>> {
-        let (ordinary, expanded) = self.split_arguments(expr, call, names, frame, diags)?;
+        let (ordinary, expanded) = self.split_arguments(expr, call, parameters, frame, diags)?;
         let mut args = Vec::with_capacity(ordinary.len() + expanded.len());
         args.extend(ordinary.iter().map(|arg| Arg {
             value: self.expr(arg, frame, diags),
@@ -40,12 +40,12 @@ impl Evaluator<'_> {
     }
 
     /// Returns the ordinary arguments, unevaluated, and the elements of a final `list...` argument. Returns `None` if
-    /// their number is wrong or unknown.
+    /// the total number of arguments is wrong or unknown.
     pub(super) fn split_arguments<'c>(
         &self,
         expr: &Expr,
         call: &'c Call,
-        names: &Parameters<'_>,
+        parameters: &Parameters<'_>,
         frame: &Frame<'_>,
         diags: &mut Diags,
     ) -> Option<(&'c [Expr], Vec<Arg>)> {
@@ -56,9 +56,9 @@ impl Evaluator<'_> {
 
         let name = &call.name.name;
         let actual = ordinary.len() + expanded.len();
-        let expected = names.names.len();
-        let error = match names.names.get(actual) {
-            None if actual == expected || names.variadic.is_some() => return Some((ordinary, expanded)),
+        let expected = parameters.names.len();
+        let error = match parameters.names.get(actual) {
+            None if actual == expected || parameters.variadic.is_some() => return Some((ordinary, expanded)),
             None => {
                 let mut starts = ordinary
                     .iter()
@@ -129,7 +129,7 @@ impl<'n> Parameters<'n> {
     }
 }
 
-/// Runs `check` on each argument, and inserts its error after the diagnostics from evaluating that argument.
+/// Runs `check` on each argument, and inserts the resulting error after the diagnostics from evaluating that argument.
 ///
 /// All arguments have been evaluated by now, so `diags` already has their diagnostics in order, and [`Arg::diag_count`]
 /// shows where those of each argument end. The list is rebuilt with the new errors at those positions.

@@ -1,6 +1,7 @@
 //! Evaluates `replace_triggered_by`.
 //!
-//! Each entry is looked up in the changes planned so far, which yields a [`SubjectChange`].
+//! Each entry of the list is a *trigger*, and *fires* if it requires the replacement of the instance that declares it.
+//! A trigger is looked up in the changes planned so far (`Upstream`), which yields a [`SubjectChange`].
 
 use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
@@ -28,7 +29,9 @@ pub(super) fn is_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> 
     if diags.has_errors() { Err(diags) } else { Ok(fired) }
 }
 
-/// For a placeholder, whose key is unknown: whether any instance of a referenced resource is updated or replaced.
+/// Whether a trigger may fire for a *placeholder*, which represents the instances of a resource whose keys are not
+/// known yet. Without a key, the triggers cannot be evaluated exactly, so an update or replacement of any instance of a
+/// referenced resource counts.
 pub(super) fn may_be_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> bool {
     let triggers = instance.config.lifecycle.replace_triggered_by.iter();
     let mut referenced = triggers.flat_map(|expr| {
@@ -60,7 +63,8 @@ enum SubjectChange {
     Unaltered,
     /// The subject is updated or replaced.
     Altered,
-    /// The instance is altered, but the trigger watches a part of it. `differs` includes differences in marks.
+    /// The referenced instance is updated or replaced, but the trigger names only a part of it. `differs` is whether
+    /// the value or the marks of that part change.
     Part {
         differs: bool,
     },
@@ -75,7 +79,8 @@ fn subject_change(
     steps: &[Step],
 ) -> Option<SubjectChange> {
     if let Some(Expansion::Unknown) = upstream.expansion(resource) {
-        // The watching instance is deferred too, and a later plan checks again.
+        // The referenced resource is deferred, because its instances are unknown. The instance that declares the
+        // trigger is therefore deferred too, and a later plan checks again.
         return Some(SubjectChange::Unaltered);
     }
 

@@ -38,8 +38,9 @@ pub(super) fn change(change: &Change, schema: &Block) -> Node {
 
 /// Compares objects of a schema, and hides the attributes that it declares sensitive.
 pub(super) fn objects(sides: Sides<'_>, schema: &Block, replace_paths: &[Path]) -> Node {
-    // The display mask is `Sensitive` together with `Ephemeral`. Any mark hides a value, so `Ephemeral` alone suffices
-    // here. After this, `Sensitive` appears only on values that are sensitive in the state.
+    // The *display mask*, `Sensitive` together with `Ephemeral`, hides a value that is not sensitive in the state. Such
+    // a value must not cause the warning that its sensitivity changes, so its `Sensitive` mark is removed here. It
+    // remains hidden, because any mark hides a value.
     let mut reduce_display_mask = |marks: Marks| {
         if marks == display_mask() {
             Marks::EPHEMERAL
@@ -275,7 +276,8 @@ impl Position<'_> {
         self.node(sign, Form::Sensitive { block, warning })
     }
 
-    /// The node of a container. It is shown as added, removed or unchanged unless a child changes in another way.
+    /// The node of a container. The container is added or removed if only one side is present, and unchanged otherwise.
+    /// If a child changes in a different way than that, the container is shown as changed.
     fn container(&self, sides: Sides<'_>, kind: Kind, mut children: Vec<Node>) -> Node {
         // The sign from which sides exist, regardless of their contents.
         let presence = Sign::of(sides, |_, _| true);
@@ -374,8 +376,8 @@ impl Position<'_> {
         Some(unknown.into_iter().chain(children).collect())
     }
 
-    /// Returns one hidden block for each element of a marked collection. The labels are hidden too. So is a side without
-    /// marks, because it often contains the same secret.
+    /// Returns one hidden block for each element of a marked collection. The labels are hidden too. If only one side is
+    /// marked, the other side is also hidden, because it often contains the same secret.
     fn sensitive_blocks(&self, sides: Sides<'_>, shape: Shape<'_>, kind: Kind) -> Vec<Node> {
         let [old, new] = sides;
         let inherit_marks = |block: Option<&Value>, collection: Option<&Value>| {
@@ -488,7 +490,7 @@ fn is_marked(value: &Value) -> bool {
     !value.marks().is_empty()
 }
 
-/// Converts the present sides, or returns `None` if there is none or one fails.
+/// Converts each present side with `read`. Returns `None` if both sides are absent, or if a conversion fails.
 fn convert<T>(sides: Sides<'_>, read: fn(&Value) -> Option<T>) -> Option<[Option<T>; 2]> {
     let [old, new] = present(sides)?;
     let side = |side: Option<&Value>| side.map_or(Some(None), |value| read(value).map(Some));

@@ -28,7 +28,8 @@ pub struct Outcome {
     pub change: Option<Change>,
     /// The value for references to this instance.
     pub value: Value,
-    /// The value that `replace_triggered_by` compares, if it is not the planned object.
+    /// If the object is replaced, the new object as `replace_triggered_by` compares it. Unlike the planned object, it
+    /// lacks the sensitive marks from the schema.
     pub watched: Option<Value>,
     /// The result of its conditions, if it has any.
     pub check: Option<Check>,
@@ -67,7 +68,8 @@ impl Instance<'_, '_> {
     /// - `importing` identifies the object to import, and `imported` is that object if the caller has already fetched it.
     /// - `triggered` is the result of `replace_triggered_by`. Its errors are reported after the refresh, so that drift is
     ///   still detected.
-    /// - `absent` is the result of [`super::conditions::is_absent`]. Only a refresh-only plan uses it.
+    /// - `absent` is whether `self` is an error, instead of unknown, in the postconditions of an instance without an
+    ///   object. See [`super::conditions::is_absent`]. Only a refresh-only plan uses it.
     pub async fn plan_managed(
         &self,
         stored: Option<&Object>,
@@ -184,7 +186,8 @@ impl Instance<'_, '_> {
                 outcome.diags.extend(warnings);
                 outcome.previous = Some(decoded.ok_or_else(|| self.not_found_error())?);
             }
-            // The partial plan reports an imported object that cannot be read as deleted.
+            // The imported object cannot be read. It becomes the previous object without a refreshed one, so the
+            // partial result of the failed plan reports it as deleted.
             Err(errors) => {
                 outcome.diags.extend(errors);
                 outcome.previous = Some(imported);
@@ -194,8 +197,8 @@ impl Instance<'_, '_> {
         Ok(())
     }
 
-    /// Whether to record `destroy = false` in the state, where it still applies after the resource block is removed.
-    /// Only OpenTofu does that.
+    /// Whether to record `destroy = false` in the state, so that the setting still applies after the resource block is
+    /// removed. Only OpenTofu records it.
     pub fn stores_skip_destroy(&self) -> bool {
         self.config.lifecycle.skips_destroy() && self.engine.tree.root().dialect == Dialect::OpenTofu
     }
@@ -259,7 +262,8 @@ impl Instance<'_, '_> {
 
     /// Completes the outcome of a change that the plan applies, enforcing `prevent_destroy` and the postconditions.
     fn finish_change(&self, mut outcome: Outcome, mut change: Change, dependencies_changed: bool) -> Outcome {
-        // Terraform also prevents a replacement that only forgets the old object.
+        // In Terraform, `prevent_destroy` also rejects a replacement that forgets the old object instead of destroying
+        // it.
         let is_terraform = self.engine.tree.root().dialect == Dialect::Terraform;
         let is_preventable = change.action.destroys() || (change.action.is_replace() && is_terraform);
         let errors = self
@@ -316,8 +320,9 @@ impl Instance<'_, '_> {
             .map(|check| check.and(self.skipped_postconditions()));
     }
 
-    /// The value that references to a deferred change get. A provider that defers may return the proposed object
-    /// unchanged, with null for the attributes that it would compute. This makes those attributes unknown.
+    /// The value that expressions see when they refer to an instance whose change is deferred. A provider that defers
+    /// may return the proposed object unchanged, with null for the attributes that it would compute. This function
+    /// makes those attributes unknown.
     fn preview_value(&self, after: &Value) -> Value {
         let (plain, marks) = after.clone().unmark_deep_with_paths();
         if !plain.is_known() {

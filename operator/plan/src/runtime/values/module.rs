@@ -24,7 +24,8 @@ use super::{Expansion, InstanceScope, Repetition, SharedContext, combine};
 pub struct ModuleValues<'a> {
     /// The address of the module instance.
     pub address: ModuleInstance,
-    /// The `each` and `count` values in its call. They are empty for the root module.
+    /// The `each` and `count` values of this instance in the `module` block that calls it. They are empty for the root
+    /// module.
     pub repetition: Repetition,
     pub(super) member: &'a LoadedModule,
     pub(super) shared: Arc<SharedContext<'a>>,
@@ -198,10 +199,12 @@ impl<'a> ModuleValues<'a> {
         self.resources.get(resource)?.get()
     }
 
-    /// During apply, the value of a resource that is not complete yet, for a reference to its instance `key`.
+    /// During apply, the value of a resource whose instances have not all finished. It is used for a reference to the
+    /// instance `key`.
     ///
-    /// A reference waits for the instances with that key in all module instances. If none has been completed in this
-    /// module instance, a resource with `count` or `for_each` is an empty collection.
+    /// Such a reference does not wait for the whole resource, but only for the instance with that key in each module
+    /// instance. The resource may therefore have no finished instance here. With `count` or `for_each`, its value is
+    /// then an empty collection.
     pub(super) fn partial_value(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
         let address = resource.within(self.address.clone());
         if let Some(value) = self.shared.final_values?.combined(&address, key) {
@@ -228,7 +231,8 @@ impl<'a> ModuleValues<'a> {
         InstanceScope::new(self, repetition, this)
     }
 
-    /// The scope for the conditions of a missing instance, in which `self` is an error.
+    /// The scope for the postconditions of an instance that has no object. A reference to `self` is an error in this
+    /// scope.
     pub(crate) fn scope_without_self(&self, repetition: Repetition) -> InstanceScope<'_, 'a> {
         self.instance_scope(repetition, None).without_self()
     }

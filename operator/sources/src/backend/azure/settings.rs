@@ -1,4 +1,5 @@
-//! Combines the arguments of the `azurerm` backend with their variables and files. Sends no requests.
+//! Combines the arguments of the `azurerm` backend with the environment variables and files that can supply them. Sends
+//! no requests.
 
 use ashlar_net::address::{encode, encode_path};
 use ashlar_port::AzureBackend;
@@ -26,7 +27,7 @@ pub(super) enum Credential {
 }
 
 impl Settings<'_> {
-    /// The argument `name`, or else its variable, which is usually `ARM_NAME`.
+    /// The argument `name`, or else its environment variable. For example, `client_id` falls back to `ARM_CLIENT_ID`.
     fn get(&self, name: &str) -> Option<Setting> {
         let standard = format!("ARM_{}", name.to_ascii_uppercase());
         let is_aks = || self.flag("use_aks_workload_identity") == Ok(true);
@@ -60,7 +61,7 @@ impl Settings<'_> {
         }
     }
 
-    /// The value of `NAME`, or the content of `NAME_file_path`.
+    /// The argument `name`, or the content of the file at `{name}_file_path`. Fails if both are set and they differ.
     fn text_or_file(&self, name: &str) -> Result<Option<String>> {
         let direct = self.text(name);
         let Some(path) = self.get(&format!("{name}_file_path")) else {

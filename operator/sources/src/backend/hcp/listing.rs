@@ -98,8 +98,9 @@ fn tag_filters(selector: &HcpWorkspaces) -> Vec<(String, String)> {
     filters
 }
 
-/// The ID of the block's project. Returns `None` if the block names none, or if the project is not found. A token for single
-/// workspaces may be unable to see their project, and the listing is then not restricted to a project.
+/// The ID of the block's project. Returns `None` if the block names none, or if the project is not found. A token that
+/// is limited to certain workspaces may be unable to see their project. The listing is then not restricted to a
+/// project.
 async fn project_id(api: &Api<'_>, state: &HcpState) -> Result<Option<String>> {
     let Some(name) = &state.project else {
         return Ok(None);

@@ -1,8 +1,9 @@
 //! Renews and releases an acquired lock, and tracks how long it is certain to be held.
 //!
 //! After a successful renewal, no other client can take the lock for `LEASE_DURATION`. Writers of the state and journal
-//! call `LockState::check` around each write. If that time has passed, the lock is *unconfirmed*, and writes wait for
-//! the next renewal. If the Lease names another holder or none, the lock is *lost*, and the run stops.
+//! call `LockState::check` around each write. If `LEASE_DURATION` has passed without a renewal, the lock is
+//! *unconfirmed*, and writes wait for the next renewal. If the Lease names another holder or none, the lock is *lost*,
+//! and the run stops.
 
 use std::{
     sync::{
@@ -27,7 +28,8 @@ use crate::kube::{
     names::Slot,
 };
 
-/// The pause before a write is repeated during an outage of the API server, after its own quick retries have failed.
+/// The pause between the attempts of a write during an outage of the API server. It starts after the request's own
+/// quick retries have failed.
 const OUTAGE_RETRY_DELAY: Duration = Duration::from_secs(2);
 
 /// How long a write is repeated while no other client has taken the lock.
@@ -43,7 +45,8 @@ pub(crate) struct LockState {
     pub(super) slot: Slot,
     /// The lock's ID, which is the Lease's `holderIdentity`.
     pub(super) id: String,
-    /// The fencing number of this acquisition.
+    /// The *fencing number*, which each acquisition of the lock increments. It is used to reject the late writes of an
+    /// earlier holder.
     fence: u64,
     /// Set when the lock is lost, to stop the run.
     stop: StopFlag,
@@ -128,8 +131,8 @@ impl LockState {
         }
     }
 
-    /// Starts the retry state of one write, with which the caller repeats that write during an outage of the API server.
-    /// An apply pauses meanwhile, because each change starts with a journal write.
+    /// Returns the retry state for one write. The caller uses it to repeat the write during an outage of the API
+    /// server. An apply pauses during the outage, because each change starts with a journal write.
     pub(crate) fn retries(&self) -> WriteRetries<'_> {
         WriteRetries {
             lock: self,
@@ -233,7 +236,8 @@ pub(crate) struct WriteRetries<'a> {
     lock: &'a LockState,
     /// The time after which the write is no longer repeated.
     until: Instant,
-    /// The last request error. It explains a failure better than the missed renewal that follows it.
+    /// The last request error. An outage also prevents renewals, so later attempts fail only with `LockUnconfirmed`.
+    /// When the retries end, this more informative error is returned instead.
     cause: Option<StoreError>,
 }
 

@@ -1,6 +1,9 @@
-//! Passes the outputs Secret and ConfigMap of a deleted Workspace to the one that names its state.
+//! Passes the outputs Secret and ConfigMap of a deleted Workspace to its *successor*, another Workspace that uses the
+//! same state.
 //!
-//! An object without the [anchor](super::anchor) as an owner would otherwise be deleted before the new Workspace can write it.
+//! The garbage collector deletes these objects with their Workspace, unless they have a second owner, the
+//! [anchor](super::anchor) Lease. Without this handover, an object that lacks the anchor would be deleted before the
+//! successor can write it.
 
 use std::fmt::Debug;
 
@@ -21,8 +24,8 @@ use crate::{
     workspace::{context::Context, observe::Observed, read::neighbors::state_sharers},
 };
 
-/// An annotation of an output object, with the name of the Workspace that writes it. Unlike the owner reference, it is
-/// still valid after a restore from a backup.
+/// An annotation of an output object, with the name of the Workspace that writes it. Unlike the owner reference, the
+/// annotation is still valid after a restore from a backup.
 pub(super) const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
 
 /// Makes the successor the owner of the output objects, if the state is retained and another Workspace names it.
@@ -82,7 +85,8 @@ fn ignore_rejection(result: kube::Result<()>) -> kube::Result<()> {
     }
 }
 
-/// Replaces the Workspace `from` with `to` in the object's owners and annotation. Another writer's object is unchanged.
+/// Replaces the Workspace `from` with `to` in the object's owners and annotation. An object that does not belong to
+/// `from` is left unchanged.
 async fn transfer<K>(client: &Client, name: &str, from: &WorkspaceRef, to: &WorkspaceRef) -> kube::Result<()>
 where
     K: Resource<DynamicType = (), Scope = NamespaceResourceScope>

@@ -23,16 +23,16 @@ pub(in crate::run) struct AppliedDirectory<'a> {
     pub(in crate::run) bundle: &'a Bundle,
     /// Its contents before the apply.
     pub(in crate::run) initial: &'a Snapshot,
-    /// The entries of `initial` that earlier applies wrote. The files of a plan are not kept, because each plan writes
-    /// them again.
+    /// The entries of `initial` that earlier applies wrote. The other entries come from the source or were written by
+    /// the plan. Those are not kept, because each plan receives or writes them again.
     pub(in crate::run) restored: &'a BTreeSet<String>,
     /// Whether the plan covered every resource, and so wrote each missing file again.
     pub(in crate::run) is_complete: bool,
 }
 
 impl AppliedDirectory<'_> {
-    /// Reads up to `limit` bytes of the `named` files and directories. The result also names those that could not be
-    /// kept, and warns about them. Blocks.
+    /// Reads up to `limit` bytes of the `named` files and directories. The result also lists the named paths that could
+    /// not be kept, and has warnings about them. This function does blocking I/O.
     ///
     /// Other files and Git clones are discarded, because commands such as `git clone` fail if they find their earlier output.
     pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> KeptFiles {
@@ -65,12 +65,12 @@ impl AppliedDirectory<'_> {
         let rejected = conflicting.first().map(|path| rejection(path));
         let exceeded = (!all_fit || !is_fully_listed).then(|| excess(limit));
 
-        // Find the names of everything that the apply wrote and that is not kept.
+        // Find the named paths that lead to a file that the apply wrote, but that is not kept.
         let empty = Snapshot::default();
         let too_large = allowed
             .into_iter()
             .filter(|path| !all_fit && !files.contains(path) && is_written(top, path, &empty));
-        // These cause no warning, because tools such as `npm install` routinely rewrite a committed file.
+        // A rewritten file causes no warning, because tools such as `npm install` routinely rewrite a committed file.
         let rewritten = existing
             .into_iter()
             .filter(|path| is_written(top, path, self.initial));
@@ -89,6 +89,7 @@ impl AppliedDirectory<'_> {
     }
 }
 
+/// The warning for files that were not kept because of the limits.
 fn excess(limit: u64) -> String {
     format!(
         "They exceed {} KiB or {MAX_FILES} files. A resource whose file is missing is planned again. Ask an administrator to raise \
@@ -97,6 +98,7 @@ fn excess(limit: u64) -> String {
     )
 }
 
+/// The warning for a file that was not kept because it could replace a file of the source.
 fn rejection(path: &str) -> String {
     format!(
         "{path:?} could replace a file of the source, which takes precedence. A resource that manages it is planned again. \

@@ -11,7 +11,8 @@ impl Snapshot {
         self.0.contains_key(path)
     }
 
-    /// Those of `files` that replace nothing in this snapshot, with the directories that they need.
+    /// Selects the files and links in `files` that can be added to this snapshot without replacing anything. The result
+    /// also contains their missing parent directories.
     pub(crate) fn additions(&self, files: Changes) -> Changes {
         let mut added = BTreeMap::<String, Option<Entry>>::new();
         for (path, entry) in files.0 {
@@ -49,7 +50,7 @@ impl Changes {
         self
     }
 
-    /// The paths that `later` does not change again.
+    /// The paths of these changes that `later` does not change again.
     pub(crate) fn untouched_by(&self, later: &Self) -> BTreeSet<String> {
         self.0
             .keys()
@@ -71,12 +72,12 @@ impl Changes {
         changed.map(|(path, _)| path.as_str())
     }
 
-    /// Whether these files of a new plan equal those of the `approved` plan, whose apply was interrupted. Only then can
+    /// Whether a new plan has the same files (`self`) as an `approved` plan whose apply was interrupted. Only then can
     /// the earlier approval cover the new plan.
     ///
-    /// The interrupted apply may itself have written or deleted files, so two differences are accepted. An entry in
-    /// `restored`, which the new plan restored from earlier applies, may have any content. An entry in
-    /// `approved_restored`, which the approved plan restored, may be gone.
+    /// The interrupted apply may itself have written or deleted files, so two differences are accepted. Both concern
+    /// the files of earlier applies, which each plan restores. A path that the new plan restored (`restored`) may have
+    /// any content. A path that the approved plan restored (`approved_restored`) may be missing from the new plan.
     pub fn continues(
         &self,
         restored: &BTreeSet<String>,
