@@ -1,9 +1,11 @@
-//! Finds the small groups of a block that has a large one, and the lines in which they differ from it.
+//! Finds the few instances of a resource block that change differently from the rest, and the lines that differ.
 //!
-//! Such a group is an *outlier*, and a review lists it first. For example, 200 instances of a resource block change a
-//! tag, and one of them also changes its size. The changes of the largest group are called *usual*. Groups are compared
-//! by their [facts](crate::facts), which are the headings and changed attributes of a diff. `grouping` calls this
-//! module for each block and action.
+//! A *group* is a set of instances whose changes are so similar that a review shows them together. An *outlier* is a
+//! group that is much smaller than the largest group of its block, and a review lists it first. For example, if 200
+//! instances change a tag and one of them also changes its size, that one is an outlier.
+//!
+//! The changes of the largest group are called *usual*. Groups are compared by their [facts](crate::facts), which are
+//! the headings and changed attributes of a diff. `grouping` calls this module for each block and action.
 
 use std::collections::BTreeSet;
 
@@ -14,16 +16,17 @@ use crate::{
 
 /// A group or a value stands out if another one is this many times as frequent.
 pub(crate) const OUTLIER_RATIO: usize = 4;
-/// The number of usual changes that an outlier is said to lack.
+/// The maximum number of usual changes that are listed as missing from an outlier.
 const MAX_MISSING: usize = 5;
 
-/// A group, with what its comparison with the other groups needs.
+/// A group that is not yet classified, with the facts by which it is compared with the other groups.
 pub(crate) struct Draft {
     pub(crate) group: Group,
     /// The facts that are shown and that all members share.
     pub(crate) shared: Vec<Fact>,
     /// The facts in which the members differ, as one member has them.
     pub(crate) varying: Vec<Fact>,
+    /// The number of changes that differ from the group's only in values, including its own. Used to sort groups.
     pub(crate) family_size: usize,
 }
 
@@ -65,7 +68,8 @@ impl<'a> Usual<'a> {
         let missing = self.attributes.difference(&own).take(MAX_MISSING);
         let missing: Vec<String> = missing.map(|name| format!("  (no change to {name})")).collect();
 
-        // A value that differs in every instance is shown only if nothing else explains the outlier.
+        // An attribute that also varies within the largest group, such as a name, does not distinguish the outlier. It
+        // is shown only if there is no other difference.
         let mut facts: Vec<&Fact> = outlier
             .shared
             .iter()
@@ -83,7 +87,7 @@ impl<'a> Usual<'a> {
             .collect()
     }
 
-    /// The first line of a fact, and its other lines that are not usual.
+    /// The first line of a fact, followed by those of its other lines that the largest group does not have.
     fn excerpt(&self, fact: &Fact) -> String {
         let mut shown = Vec::new();
         for (name, line) in named_lines(fact) {
@@ -113,9 +117,11 @@ pub(crate) fn mark(drafts: &mut [Draft]) {
     }
 }
 
-/// Clears the mark of each outlier that differs from a usual group only in old values that become unknown, such as an ID.
+/// Clears the mark of each outlier that differs from an unmarked group only in irrelevant old values. An old value is
+/// irrelevant if the new value is unknown, as with the ID of a replaced object.
 ///
-/// `alike` has the members of the groups that the block would have without those values.
+/// `alike` is a second grouping of the same changes, which ignores those old values. Each element lists the members of
+/// one group.
 pub(crate) fn unmark_alike(drafts: &mut [Draft], alike: &[Vec<usize>]) {
     let usual_groups = drafts.iter().filter(|draft| !draft.group.is_outlier);
     let usual: BTreeSet<usize> = usual_groups

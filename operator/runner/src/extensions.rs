@@ -56,7 +56,8 @@ impl<'a> Extensions<'a> {
         Self { hooks, ..self }
     }
 
-    /// Makes an apply renew the arguments of its providers before it changes anything. A plan ignores it.
+    /// Makes an apply evaluate its providers' arguments again before it changes anything, so that they have current
+    /// credentials. A plan ignores this setting.
     pub fn with_preflight(self, preflight: &'a dyn Preflight) -> Self {
         let preflight = Some(preflight);
         Self { preflight, ..self }
@@ -71,7 +72,10 @@ impl<'a> Extensions<'a> {
         }
     }
 
-    /// Sets the purpose of a plan. An apply ignores it. The stored form of a shared check's plan is empty.
+    /// Sets the purpose of a plan. An apply ignores it.
+    ///
+    /// `Purpose::SharedCheck` is a drift check with shared provider processes. Its plan is never saved, so the plan's
+    /// stored form is empty.
     pub fn with_purpose(self, purpose: &'a Purpose) -> Self {
         let purpose = Some(purpose);
         Self { purpose, ..self }

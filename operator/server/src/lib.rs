@@ -1,8 +1,11 @@
-//! The HTTP server of the probes, metrics, webhooks and hosted console. Its connections and memory are limited, and it
-//! disconnects slow clients at a limit, so that they cannot exclude others.
+//! The HTTP server of the probes, metrics, webhooks and hosted console. This crate is internal.
 //!
-//! A connection carries one request, so that no timeout closes a connection that a proxy is about to reuse. The router receives
-//! only complete requests. This crate is internal.
+//! The number of connections and the memory for requests are limited. When a limit is reached, the oldest slow client
+//! is *displaced*: its connection is closed, so that slow clients cannot lock others out. A client counts as slow
+//! unless it is waiting for the server.
+//!
+//! Keep-alive is disabled, because a timeout could otherwise close a connection that a proxy is about to reuse. The
+//! router receives only complete requests.
 
 mod clients;
 #[cfg(test)]
@@ -57,8 +60,9 @@ pub async fn serve(mut listener: impl Listener, router: Router, max_body_bytes: 
         tokio::spawn(async move {
             tokio::select! {
             _ = connection => {}
-            // A displacement or the timeout closes the connection. For a released client, `displaced` fails instead,
-            // which matches neither pattern and disables this branch.
+            // The connection is closed if the client is displaced (`Ok(Ok(()))`) or the time is up (`Err(_)`). If
+            // `Client::release` has exempted the client from the limits, the result is `Ok(Err(_))`. That matches
+            // neither pattern, so `select!` disables this branch and the connection stays open.
             Ok(Ok(())) | Err(_) = timeout(CONNECTION_TIMEOUT, displaced) => {}
             }
         });

@@ -81,7 +81,7 @@ impl<'a> Renewal<'_, 'a> {
         join_all(visits).await.into_iter().collect()
     }
 
-    /// The planned value of a resource, with the instances that were read again.
+    /// The planned value of a resource, in which each instance that was read again has its new result.
     fn value(&self, address: &AbsResource, config: &ResourceConfig) -> Result<Value, Diags> {
         let schemas = self.engine.schemas;
         let state = &self.plan.prior_state;
@@ -113,7 +113,8 @@ impl<'a> Renewal<'_, 'a> {
         })
     }
 
-    /// Reads the instances that the plan has read. The others keep their planned values.
+    /// Reads again the instances of a data source that the plan has read. An instance whose read was postponed until
+    /// the apply keeps its planned value.
     async fn read_instances(
         &self,
         module: &Arc<ModuleValues<'a>>,
@@ -153,8 +154,8 @@ impl<'a> Renewal<'_, 'a> {
         };
         let provider = stored.provider_of(&address.key);
 
-        // The provider is missing if it was not configured because its arguments are still unknown.
         let was_read = state.current(&address).is_some();
+        // A provider whose arguments are still unknown has not been configured, so it cannot read anything.
         if !was_read || engine.provider(&provider).is_err() {
             return Ok(());
         }
@@ -210,7 +211,7 @@ pub(super) fn evaluate_expression(engine: &Engine<'_>, node: &Node) -> Result<()
         Node::Variable(module, name) => module_nodes::evaluate_variable(tree, values, module, name).map(drop),
         Node::Local(module, name) => module_nodes::evaluate_local(values, module, name).map(drop),
         Node::Output(module, name) => values.instances(module).iter().try_for_each(|instance| {
-            // The output's own step enforces its preconditions.
+            // A failed precondition is not an error here. The apply enforces it later, in the output's own step.
             let (_, evaluated) = outputs::evaluate_output(instance, name, None, Severity::Warning);
             evaluated.map(|evaluated| instance.set_output(name, evaluated.value))
         }),

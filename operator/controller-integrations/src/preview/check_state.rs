@@ -1,4 +1,6 @@
-//! What the results of its checks mean for a preview. Pure.
+//! Derives the state of a preview from the results of its checks. Pure.
+//!
+//! A *check* is a container that examines the plan for a policy rule. An *entry* is the preview of one Workspace.
 
 use ashlar_api::{CheckResult, PreviewPhase, WorkspacePreview};
 use ashlar_status::Ruling;
@@ -6,10 +8,11 @@ use ashlar_status::Ruling;
 /// Whether a check has yet to decide if the plan is acceptable.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum CheckState {
-    /// Also the state of a denied preview, and of one without checks.
+    /// No check is awaited. This includes a preview that is denied, has no plan, or has no checks.
     Decided,
+    /// A check is queued or in its first attempt.
     Pending,
-    /// The check of a `Deny` rule is being retried.
+    /// The check of a `Deny` rule ended without a result, and is being retried.
     Inconclusive,
 }
 

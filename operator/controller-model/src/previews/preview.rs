@@ -50,14 +50,16 @@ pub struct PreviewInfo {
     pub uid: String,
     #[serde(rename = "number")]
     pub kind: ChangeKind,
-    /// The Workspace's own ServiceAccount, which the digest covers. The run may use another.
+    /// The Workspace's own ServiceAccount. The preview may run as another account, but its plan digest covers this one,
+    /// so that the digest can equal that of the Workspace's plan after the merge.
     pub workspace_account: Option<String>,
     /// Whether the proposed code is untrusted. The run then gets only the access that was given to previews explicitly.
     pub is_untrusted: bool,
 }
 
 impl PreviewInfo {
-    /// Makes the change the owner of an object, so that it does not count as one of the Workspace's.
+    /// Replaces an object's labels and owner with those of the proposed change. The object, such as a Run or a Plan,
+    /// then belongs to the change instead of the Workspace.
     pub fn adopt(&self, metadata: &mut ObjectMeta) {
         metadata.labels = Some([(self.kind.label().to_owned(), self.uid.clone())].into());
         metadata.owner_references = Some(vec![self.owner_reference()]);

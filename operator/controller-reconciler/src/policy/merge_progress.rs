@@ -1,11 +1,11 @@
-//! Decides whether an apply counts for the hold of a rejected preview. Pure.
+//! Decides whether an apply may end the hold of a rejected preview. Pure.
 //!
 //! When a user rejects the preview of a pull request, its changes are *held*: they need approval in every later plan.
 //! Applying a change normally ends its hold. But a plan from before the merge can make a different change to the same
 //! object, while the rejected change is still to come. So only an apply that follows the merge counts.
 //!
 //! `workspace::read` builds a `MergeProgress` from the PullRequests, and `workspace::observe::holds` consults it before
-//! it shrinks a hold.
+//! it removes applied changes from a hold.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,9 @@ use ashlar_api::{
 use ashlar_controller_model::{changes::change_set, previews::pull_request::entry};
 use kube::ResourceExt;
 
-/// How far a Workspace has followed each PullRequest, by name. The default means that they could not be read.
+/// Whether a Workspace has fetched and applied the merge of each PullRequest, by the PullRequest's name.
+///
+/// The default means that the PullRequests could not be read. Every merge then counts as awaited.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MergeProgress(Option<BTreeMap<String, Stage>>);
 
@@ -26,7 +28,7 @@ enum Stage {
     Awaited,
     /// The Workspace has fetched the merge, or no merge will affect it.
     NotAwaited,
-    /// The Workspace has applied a plan that follows the merge. These are the previews of the merged commit.
+    /// The Workspace has applied a plan that follows the merge. Holds the previews of the pull request's final commit.
     Applied(Vec<PreviewPlan>),
 }
 
@@ -53,8 +55,10 @@ impl MergeProgress {
             .any(|(name, _)| matches!(self.of(name), Stage::Awaited))
     }
 
-    /// The changes that are known to be applied since the merge. The apply can end before the PullRequest
-    /// records the merge.
+    /// The changes that are known to have been applied since the merge of the PullRequest `name`.
+    ///
+    /// An apply can end before the PullRequest records the merge. The hold cannot be reduced at that moment, so the
+    /// changes are recovered later from the Workspace's `status`.
     pub(crate) fn applied_changes(&self, name: &str, status: &WorkspaceStatus) -> ChangeSet {
         let Stage::Applied(previews) = self.of(name) else {
             return ChangeSet::new();

@@ -10,9 +10,9 @@
 //! 3. An `apply` locks the state and waits. The reconciler reads everything again, and confirms or cancels the run.
 //!    Without an answer in two minutes, the run releases the lock.
 //! 4. The apply verifies the stored plan against its digest, renews its credentials, records the approval as consumed,
-//!    and applies the plan. Later runs receive the files that it wrote.
+//!    and applies the plan. If the apply writes files, later runs receive them.
 //!
-//! An Operation that edits the state takes steps 2 to 4 with a plan whose stored form is the new state.
+//! An Operation that edits the state also takes steps 2 to 4. Its stored plan is the edited state.
 //!
 //! # Modules
 //!
@@ -33,11 +33,13 @@
 //! - A state that is unreadable, missing, replaced or relocated is never treated as empty, because its resources would be
 //!   created a second time. `lock` abandons a run whose state is not the expected one, and [`elsewhere`] stops a Workspace
 //!   whose state is stored in another place.
-//! - Every write to the state's replica is conditional, and its hash is stored before the write.
+//! - The *state's replica* is a copy of the state in an external backend. Every write to it is conditional, so that
+//!   another tool's version is never overwritten. The hash of the new content is stored first, so that Ashlar later
+//!   recognizes the write as its own.
 //! - A preview takes no lock, stores no plan that can be applied, and changes no state. Its provider processes are never
 //!   reused.
-//! - A Workspace with a ServiceAccount reads the objects that its author selects only as that account. Its credential
-//!   files exist only during a run.
+//! - If a Workspace has a ServiceAccount, the objects that the Workspace's author selects are read only with that
+//!   account's permissions. The account's credential files exist only during a run.
 //! - The operator never writes to a directory that a provider can write to, and follows no link out of one.
 
 mod apply;

@@ -1,7 +1,10 @@
 //! Writes the files of a package from an upstream cache, and verifies them in the same pass.
 //!
-//! The manifest is trusted, but the content is not. The files are not synced to disk, because only one short-lived
-//! process, such as a Job, uses them.
+//! The *manifest* lists the name, size and hashes of each file, and is trusted. The *content* is the bytes of those
+//! files in the same order, and is not trusted. Each file is verified with BLAKE3. Its SHA-256 is then taken from the
+//! manifest instead of being computed.
+//!
+//! The files are not synced to disk, because only one short-lived process, such as a Job, uses them.
 
 use std::{
     fs::{self, File},

@@ -16,15 +16,15 @@ use crate::{
     source::{BASE_COST, Source},
 };
 
-/// The fields of `plan` that count something other than the changes with one action.
+/// The numeric fields of `plan` other than `COUNTS`, which has the number of changes for each action.
 const OTHER_COUNTS: [&str; 4] = ["outputs", "drift", "missing", "deferred"];
 /// The fields of `change` that identify its object.
 const IDENTIFIERS: [&str; 5] = ["address", "module", "type", "name", "provider"];
 
 /// Whether the rule can match, or be inconclusive for, a destroy plan of a Workspace.
 ///
-/// Without a `name`, the answer covers every Workspace of the namespace. Any destroy can delete and forget objects.
-/// `further_actions` lists whether it can also have [`ChangeAction::Move`] or [`ChangeAction::Invoke`].
+/// Without a `name`, the answer covers every Workspace of the namespace. Any destroy can delete and forget objects. If
+/// this destroy can also have [`ChangeAction::Move`] or [`ChangeAction::Invoke`], list them in `further_actions`.
 ///
 /// The rule's effect, its check and the resource types in its selector are ignored.
 pub fn may_match_destroy(
@@ -45,7 +45,7 @@ pub fn may_match_destroy(
     ]);
     let globals = [("plan", plan_estimate(&kinds)), ("workspace", workspace)];
 
-    // An invalid expression is inconclusive wherever it would be evaluated.
+    // An expression that does not compile makes the rule inconclusive, which counts as a possible match.
     let expression = Source::of_rule(rule).compile();
     let may_match = |variables: &[(&str, Estimate)], frequency| match &expression {
         Ok(expression) => !is_always_false(expression, variables, frequency, BASE_COST),

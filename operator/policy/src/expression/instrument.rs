@@ -1,8 +1,13 @@
 //! Checks the names in an expression, and wraps each operand in a call to the meter.
 //!
 //! The *meter* ([`super::meter`]) adds up the cost of an evaluation, and rejects values that are masked, unknown or
-//! absent. The [`Access`] of an operand selects the call: `plan.deletes > 0` becomes `@read(@use(@read(plan).deletes) >
-//! @use(0))`. This happens once, when the expression is compiled.
+//! absent. The [`Access`] of an operand selects the call. `@read` checks only the top level of a value, `@copy` also
+//! charges for copying the value, and `@use` checks every part of it. The calls are inserted once, when the expression
+//! is compiled:
+//!
+//! ```text
+//! plan.deletes > 0   becomes   @read(@use(@read(plan).deletes) > @use(0))
+//! ```
 //!
 //! The parser has already expanded each CEL macro, such as `all` or `map`, to a loop that is called a *comprehension*.
 //! Its *step* runs for each element and updates the *accumulator*, a hidden variable that holds the result.
@@ -107,7 +112,7 @@ impl Visitor {
             Expr::Struct(_) | Expr::Unspecified => return Err(unsupported()),
         }
 
-        // An optional holds a copy of its value.
+        // `a.?b` and `a[?b]` return an optional that holds a copy of the selected value, so the copy is charged.
         if is_optional {
             wrap(node, Access::Copy.function());
         }
@@ -165,9 +170,11 @@ impl Visitor {
         for (index, operand) in operands.enumerate() {
             // An operand without an access is not wrapped.
             let access = match (name, index) {
+                // The meter would reject the unknown value that this function tests for.
                 (IS_UNKNOWN, _) => None,
                 // Wrapping a step of `map` or `filter` would prevent the evaluator from appending in place.
                 (operators::ADD, _) if accumulates => None,
+                // A branch becomes the result of the conditional, so it is metered where that result is used.
                 (operators::CONDITIONAL, 1..) => None,
                 (operators::INDEX | operators::OPT_INDEX | operators::OPT_SELECT, 0) => Some(Access::Read),
                 (operators::EQUALS | operators::NOT_EQUALS, _) if compares_with_null => Some(Access::Read),
@@ -179,11 +186,13 @@ impl Visitor {
                 Some(access) => self.operand(operand, access)?,
                 None => self.visit(operand)?,
             }
+            // Splitting can create one value per byte, so a further call charges for the length of the string.
             if name == "split" && index == 0 {
                 wrap(operand, SPLIT);
             }
         }
 
+        // CEL's own `matches` has no limits, so the meter's version replaces it.
         if name == "matches" {
             MATCHES.clone_into(&mut call.func_name);
         }
@@ -202,8 +211,8 @@ impl Visitor {
         self.visit(&mut comprehension.loop_step)?;
         self.variables.truncate(outer);
 
-        // `all` and `exists` continue after an error in their step, but not after one in their condition. The condition is
-        // therefore metered too, so that the loop ends when the cost limit is exceeded.
+        // Exceeding the cost limit is an error. `all` and `exists` continue after an error in their step, and stop only
+        // after an error in their loop condition. The condition is metered too, so that the limit ends the loop.
         if !matches!(comprehension.loop_cond.expr, Expr::Literal(_)) {
             wrap(&mut comprehension.loop_cond, Access::Read.function());
         }

@@ -1,7 +1,7 @@
 //! Passes the operator's proxy and CA settings to processes that do not inherit its environment.
 //!
-//! The sandbox is never widened for this: a CA directory may also contain a token or a private key. Certificates
-//! outside the system directories are copied to the private directory of the process instead.
+//! A sandboxed process is never given access to a custom CA directory, because that directory may also contain a token
+//! or a private key. Certificates outside the system directories are copied to the process's private directory instead.
 
 use std::{
     env,
@@ -33,12 +33,13 @@ pub(crate) fn prepare(
     private: &Path,
 ) -> io::Result<Variables> {
     let get = |name: &str| {
-        let is_overridden = own.iter().any(|(own, _)| own.eq_ignore_ascii_case(name));
+        let is_overridden = own.iter().any(|(key, _)| key.eq_ignore_ascii_case(name));
         lookup(name).filter(|value| !is_overridden && !value.is_empty())
     };
     let mut variables = Variables::new();
 
-    // Programs disagree on which spelling takes precedence, so both are set or overridden together.
+    // Programs disagree on whether the uppercase or the lowercase name takes precedence, so both get the same value. If
+    // the Workspace sets either name, both are left out.
     for upper in ["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"] {
         let lower = upper.to_ascii_lowercase();
         if let Some(value) = get(upper).or_else(|| get(&lower)) {

@@ -38,8 +38,8 @@ impl CallError {
     /// Converts the error to a diagnostic with Terraform's summary. `fatal_call` is the call during which the process
     /// exited or timed out, if known.
     pub(crate) fn diag(&self, provider: &str, call: &str, fatal_call: Option<&str>) -> ProviderDiag {
-        // Apply concludes from `NotAsked` that nothing changed, so the request must certainly not have been sent. A
-        // status from the plugin, even `Unimplemented`, does not prove that.
+        // An apply concludes from `NotAsked` that nothing changed, so it is used only if the request was certainly not
+        // sent. A gRPC error, even `Unimplemented`, does not prove that, and is therefore `NotHeard`.
         let fault = match self {
             Self::AlreadyExited(_) | Self::Abandoned(_) | Self::RequestTooLarge => CallFailure::NotAsked,
             _ => CallFailure::NotHeard,

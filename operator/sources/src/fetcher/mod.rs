@@ -49,7 +49,8 @@ impl Fetcher {
         self
     }
 
-    /// Selects the registry for modules on the default host. Their pins retain that host.
+    /// Selects the registry that serves modules on the default registry host. A module's *pin*, the record of its
+    /// resolved version, still names the default host.
     #[must_use]
     pub fn with_public_registry(mut self, registry: PublicRegistry) -> Self {
         self.public_registry = registry;

@@ -1,4 +1,7 @@
-//! The digest of a directory tree. Pins store it, so its format must not change.
+//! The digest of a directory tree.
+//!
+//! A *pin* records the resolved version of a module source with this digest. Pins are stored, so the digest's format
+//! must not change.
 
 use std::{collections::BTreeMap, fs, io, os::unix::fs::PermissionsExt, path::Path};
 

@@ -2,6 +2,9 @@
 //!
 //! Only the `local` backend is supported. A remote or relocated state is an error, because planning against an empty
 //! state would create every resource again. `--ignore-backend` selects the local file despite a remote backend.
+//!
+//! To detect a relocation, the *configured* backend is compared with two records. `terraform init` records the
+//! *initialized* backend, and Ashlar records the backend that it *last used*.
 
 mod detect;
 mod record;
@@ -37,7 +40,7 @@ fn migration_advice(path: &Path) -> String {
     )
 }
 
-/// Whether this is the advice to migrate the state of a `backend` or `cloud` block.
+/// Whether this is the warning that a `backend` or `cloud` block has no effect.
 pub(crate) fn is_unused_warning(diag: &Diag) -> bool {
     matches!(diag.kind(), Some(DiagKind::UnusedBackend | DiagKind::UnusedCloud))
 }
@@ -70,7 +73,7 @@ fn layout(dir: &Path, backend: Option<&LocalBackend>) -> Workspaces {
 }
 
 /// Locates the states of a directory's workspaces. A caller that locks or creates a state must save the returned
-/// record.
+/// record, so that later commands notice if the paths change.
 ///
 /// Like Terraform, this fails if the backend differs from the one that `terraform init` recorded, or if its paths
 /// changed while a state remains at the old path.
@@ -145,7 +148,8 @@ fn check_nothing_is_abandoned(
     Ok(())
 }
 
-/// The state paths of the default workspace and of a sample named workspace, for comparing backends.
+/// The state paths of the default workspace and of an arbitrary named workspace. Two local backends store their states
+/// in the same places if both paths are equal.
 fn sample_paths(workspaces: &Workspaces) -> [PathBuf; 2] {
     [DEFAULT, "other"].map(|name| {
         let path = workspaces.state(name).path();

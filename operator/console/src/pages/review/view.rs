@@ -34,11 +34,12 @@ use crate::{
     problem::Result,
 };
 
-/// The number of inputs, provisioners or actions that are shown. The plain text has all.
+/// The maximum number of inputs, provisioners or actions on the page. The plain-text view lists all of them.
 const MAX_LISTED: usize = 100;
 /// Up to this many selected changes are shown with their diffs expanded.
 const MAX_EXPANDED: usize = 5;
-/// The number of outliers in the summary. The list of changes marks all.
+/// The maximum number of outliers in the summary. An *outlier* is a small group of instances that change differently
+/// from the rest of their block. The list of changes marks every outlier.
 const MAX_OUTLIERS: usize = 5;
 
 #[derive(Template)]
@@ -50,7 +51,7 @@ pub(super) struct Review<'a> {
     pub(super) query: &'a ReviewQuery,
     pub(super) url: String,
     pub(super) list: &'a ChangeList,
-    /// Why the diff is not shown.
+    /// Why the diff is not shown. This is unrelated to the gate's obstacles, which are in `subject`.
     pub(super) obstacle: Option<String>,
     pub(super) selection: Selection<'a>,
     pub(super) checks: Vec<CheckView<'a>>,
@@ -67,14 +68,14 @@ pub(super) struct Comparison {
     pub(super) digest: String,
     /// The number of the pull request on which the earlier plan was approved.
     pub(super) pull_request: Option<i64>,
-    /// `None` if the plan is too large to compare until the user asks for that.
+    /// `None` if the plan is so large that it is compared only when the user requests it.
     pub(super) differences: Option<Result<Arc<Differences>>>,
 }
 
 impl Review<'_> {
     /// The label and the CSS class of the plan's badge.
     fn badge(&self) -> (&'static str, &'static str) {
-        // The approval state is about the Workspace's own plan.
+        // The approval state describes only the plan in the Workspace's status, not a preview or an earlier plan.
         let state = match self.subject.status {
             Some(_) => StatusView::of(&self.header.workspace).approval_state(),
             None => None,
@@ -91,7 +92,7 @@ impl Review<'_> {
             (Stage::Open, None) if self.subject.pull_request.is_some() => ("Preview", "accent"),
             (Stage::Open, Some(ApprovalState::Approved)) => ("Approved", "success"),
             (Stage::Open, Some(ApprovalState::Rejected)) => ("Rejected", "danger"),
-            // No approval is asked for, but an obstacle remains.
+            // The status requests no approval, but an obstacle still needs one, so the plan cannot be applied.
             (Stage::Open, Some(ApprovalState::NotRequired))
                 if self.subject.obstacles.iter().any(needs_approval) =>
             {
@@ -121,7 +122,7 @@ impl Review<'_> {
         }
     }
 
-    /// The count of approvals, or else what happens to the plan.
+    /// A sentence on what happens to the plan next, or on how many approvals it has.
     fn outlook(&self) -> String {
         if let Some(outlook) = &self.subject.outlook {
             return outlook.clone();
@@ -160,6 +161,7 @@ impl Review<'_> {
         }
     }
 
+    /// When all objects were last read, if the plan's refresh read only some of them.
     fn last_full_check(&self) -> Option<Timestamp> {
         plan::last_full_check(
             &self.header.workspace,
@@ -206,10 +208,12 @@ impl Review<'_> {
         obstacles
     }
 
+    /// The rule results that no obstacle includes, such as warnings.
     fn other_results(&self) -> Vec<&RuleResult> {
         plan::other_results(self.subject.rules, self.subject.obstacles)
     }
 
+    /// The Workspace's holds, if the obstacles may not mention them. A *hold* makes certain changes need approval.
     fn unlisted_holds(&self) -> &[Hold] {
         if self.subject.is_decidable() {
             plan::unlisted_holds(&self.header.workspace, self.subject.obstacles)
@@ -282,8 +286,10 @@ impl Review<'_> {
     }
 }
 
-/// The command that the operator suggests, which is none while an approval would be premature. Without obstacles, as with
-/// an older operator or CRD, the command is built from the digest.
+/// Returns the approval command that the operator has put into an obstacle. The operator omits that command while it is
+/// too early to approve, and the result is then `None`.
+///
+/// An older operator or CRD lists no obstacles. In that case, the command is built from the digest.
 fn approve_command(
     key: &WorkspaceKey,
     pull_request: Option<i64>,

@@ -3,6 +3,8 @@
 //! This decides whether a pull request needs a plan for the Workspace. To *load* a tree is to select the files that the
 //! Workspace's configuration uses in it, and to hash them. [`compare`] tries the cheapest proof of equality first: the
 //! digests of earlier loads, then the digest in the Workspace's status, and finally a load of both trees.
+//!
+//! The tree `base` is the target branch, `merged` is the result of the merge, and `ancestor` is Git's merge base.
 
 use ashlar_controller_model::sources::source::LoadedFiles;
 use ashlar_controller_reconciler::workspace::proposal::Proposal;
@@ -25,8 +27,8 @@ pub(super) enum FileChange {
 pub(super) struct DifferentFiles {
     /// The files after the merge.
     pub(super) merged: Loaded,
-    /// Whether the configuration has errors, or cannot be loaded, both before and after the merge. It is then unknown which files it
-    /// uses, so the difference may be in files that it does not.
+    /// Whether the configuration has errors, or cannot be loaded, both before and after the merge. It is then unknown
+    /// which files the configuration uses, so the difference may be in files that do not matter to the Workspace.
     pub(super) is_broken: bool,
     /// Whether `merged` includes files of the target branch that the Workspace does not use yet.
     pub(super) uses_other_files: bool,
@@ -36,7 +38,7 @@ pub(super) struct DifferentFiles {
 
 /// Compares the files that the Workspace uses on the target branch with those that it would use after the merge.
 ///
-/// `fetched_commit` is the commit whose digest the Workspace's status has.
+/// `fetched_commit` is the commit that the Workspace last fetched. Its status has the digest of that commit's files.
 pub(super) async fn compare(
     planner: &Planner,
     proposal: &Proposal<'_>,
@@ -49,6 +51,7 @@ pub(super) async fn compare(
         .comparisons
         .admit(&proposal.reference.namespace)
         .await;
+    // If the pull request changes an output that this Workspace reads, equal files still need a plan.
     let has_same_inputs = planner.preview.upstream_outputs.is_empty();
 
     // Only the loaded files show whether a conflict matters.
@@ -58,7 +61,7 @@ pub(super) async fn compare(
     }
 
     let merged = planner.load(proposal, &trees.merged).await;
-    // If the Workspace has fetched the target branch's commit, its digest saves loading that branch.
+    // If the Workspace has fetched the target branch's commit, the digest in its status can replace a load of `base`.
     if let (Ok(merged), Some(fetched)) = (&merged, &proposal.fetch.fetched)
         && may_skip_loads
         && fetched_commit == Some(&trees.base.revision)
@@ -105,8 +108,9 @@ fn find_conflict(trees: &Trees, base: &Loaded, merged: &Loaded) -> Option<String
         return None;
     }
 
-    // A file is new if a branch has it and the merge base does not, so it may be the new name of a file with a
-    // conflict. The files of remote modules are in none of the trees, and do not count as new.
+    // A conflict in an unused file still matters if a branch has renamed that file to one that the Workspace uses. Any
+    // new file may be the result of such a rename. A file is new if a branch has it and the merge base does not. The
+    // files of remote modules are in none of the trees, so they do not count as new.
     let is_new = |path: &String| {
         let is_in_branch = has(&trees.base, path) || has(&trees.merged, path);
         is_in_branch

@@ -1,8 +1,9 @@
 //! Previews one pull request for one Workspace: merges the branches, compares the Workspace's files before and after, and plans
 //! them if they or their inputs differ.
 //!
-//! A Workspace whose inputs or files cannot be read would otherwise fail the preview of every pull request. It counts as
-//! unaffected if the pull request is *out of its reach*, which means that no file that it could possibly use changes.
+//! If a Workspace's inputs or files cannot be read, that comparison is impossible. Such a Workspace must not fail the
+//! preview of every pull request. It therefore counts as unaffected if the pull request is *out of its reach*, which
+//! means that the pull request changes no file that the Workspace could possibly use.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -46,13 +47,14 @@ pub(super) struct MergePreview {
     pub(super) number: i64,
     pub(super) target_branch: String,
     pub(super) merge_base: Option<String>,
-    /// False if the pull request exceeds `maxOpen`, so that its files are only compared.
+    /// Whether the pull request is one of the `maxOpen` that may be planned. If not, its files are only compared.
     pub(super) has_place: bool,
     pub(super) repository: RepositoryAccess,
     pub(super) downloads: Downloads,
 }
 
-/// The Repository's URL and credentials, for Flux sources and for sources that cannot be read. They never reach a run.
+/// The Repository's URL and credentials. They are used to download the branches if the Workspace has a Flux source, or
+/// cannot read its own source. They are never passed to a run.
 pub(super) struct RepositoryAccess {
     pub(super) url: String,
     pub(super) secret: ObjectData,
@@ -101,6 +103,7 @@ impl MergePreview {
         }
     }
 
+    /// Decides whether files that differ are planned, and waits for a slot if so. The error is as in `prepare`.
     async fn admit(
         &self,
         proposal: &Proposal<'_>,
@@ -144,7 +147,7 @@ impl MergePreview {
         ))
     }
 
-    /// Says how the planned files may differ from the merged ones.
+    /// Notes for the user on how the planned files may differ from those that the Workspace gets after the merge.
     fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
         if self.merge_base.is_none() {
@@ -183,7 +186,8 @@ impl MergePreview {
         }
     }
 
-    /// Whether submodules were omitted only because no user has allowed a fork's commit. Equal files then prove nothing.
+    /// Whether submodules were omitted only because no user has allowed a fork's commit. The pull request may change a
+    /// submodule, so equal files then do not prove that the Workspace is unaffected.
     fn hides_submodules(&self, fetch: &FetchRequest, trees: &Trees) -> bool {
         self.wants_submodules(fetch) && !self.planner.is_allowed() && !trees.missing_submodules.is_empty()
     }

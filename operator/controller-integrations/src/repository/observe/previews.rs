@@ -1,4 +1,7 @@
 //! Reads what the previews of open pull requests wait for: permissions for forks, PlanApprovals, and the progress of checks.
+//!
+//! A PullRequest's status has one *entry* for each Workspace, which holds its preview. An outdated entry is *reset*, so
+//! that the Workspace is previewed again.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -92,7 +95,9 @@ async fn advance_checks(
 
 /// The digest and the decision of each PlanApproval of the pull request.
 ///
-/// Listing them bypasses the cache, so the result is `None` unless resetting an entry could drop an earlier plan.
+/// A reset retains an entry's latest plan, but retains older plans only if a user has approved or rejected them. The
+/// decisions are therefore needed only if an outdated entry has more than one plan. Otherwise the result is `None`,
+/// which saves an uncached request to the API server.
 async fn decisions(
     task: &Task,
     request: &TrackedRequest,
@@ -121,7 +126,8 @@ async fn decisions(
     ))
 }
 
-/// The users who allowed a fork's head commit, for the Workspaces whose entries do not name one yet.
+/// Maps each Workspace's name to the user who allowed it to preview a fork's head commit. A Workspace is omitted if its
+/// entry already records such a user.
 async fn permissions(task: &Task, request: &TrackedRequest, targets: &Targets) -> BTreeMap<String, String> {
     let mut permissions = BTreeMap::new();
     if !request.status.fork {
@@ -147,8 +153,9 @@ async fn permissions(task: &Task, request: &TrackedRequest, targets: &Targets) -
 
 /// Whether the Operation allows a preview of the pull request's head commit in this Workspace.
 ///
-/// The Operation must have succeeded. That shows that its requester was verified, because the Workspace's reconciler
-/// completes no other Operations.
+/// The Operation must have succeeded, because the Workspace's reconciler completes an Operation only after verifying
+/// its requester. The annotations rule out a copy that was restored from a backup, and an Operation that an earlier
+/// Workspace with the same name accepted.
 fn allows(operation: &Operation, request: &TrackedRequest, workspace: &WorkspaceRef) -> bool {
     let spec = &operation.spec;
     let is_for_head = spec.ty == OperationType::Preview

@@ -29,20 +29,21 @@ pub(crate) struct Neighbors {
     pub(crate) used: Option<BTreeSet<String>>,
     /// The direct and indirect dependencies with the same source.
     pub(crate) peers: Vec<Peer>,
-    /// The branches of dependencies that may be the Workspace's own branch under another name.
+    /// The branches of dependencies that may be the Workspace's own branch under another name. For example, one
+    /// Workspace names `main` and the other follows the default branch, whose name only the Git server knows.
     pub(crate) possible_aliases: BTreeSet<Branch>,
-    /// The dependencies that follow one of those branches, if no fetch has compared it yet.
+    /// The dependencies that follow a possible alias, until a fetch has shown whether the two branches are the same.
     pub(crate) possible_peers: BTreeSet<WorkspaceKey>,
-    /// Set if the Workspace cannot be ready until its own Argo CD Application prunes the Workspace that owns a state.
-    /// The value is a sentence for the status.
+    /// Set if this Workspace or a dependency waits to take over a state, and this Workspace's own Argo CD Application
+    /// must first prune the state's current owner. The value is a sentence for the status.
     pub(crate) awaited_prune: Option<String>,
     /// The Workspaces that must be destroyed before this one.
     pub(crate) dependents: Vec<WorkspaceKey>,
-    /// The states without a Workspace that were handed over and may use this one's resources.
+    /// The states that may use this Workspace's resources, and are waiting for a new Workspace to take them over.
     pub(crate) handed_over_dependents: Vec<String>,
     /// The namespaces that have dependents, but are no longer in `spec.outputs.shareWith`.
     pub(crate) unshared_dependents: Vec<String>,
-    /// The names of the other Workspaces that name the state. Like the dependents, they are read only for a destroy.
+    /// The names of the other Workspaces that use the same state. They and the dependents are only read for a destroy.
     pub(crate) state_sharers: Vec<String>,
     /// The Workspace that takes over the state if this one is being deleted.
     pub(crate) successor: Option<StateOwner>,
@@ -118,6 +119,7 @@ async fn read_for_destroy(
     neighbors.successor = successor(workspace, &sharers);
 
     let options = &context.options;
+    // With namespace protection, the states of terminating namespaces are in the operator's namespace.
     let rescue_namespace = options
         .protects_namespaces
         .then_some(&*options.operator_namespace);
@@ -125,6 +127,8 @@ async fn read_for_destroy(
     neighbors.dependents = users.workspaces;
     neighbors.handed_over_dependents = users.handed_over;
 
+    // Without safeguards, the destroy does not wait for dependents that form a cycle with this Workspace. It also
+    // ignores dependents in namespaces that have been removed from `spec.outputs.shareWith`.
     if workspace.spec.approval.safeguards == Some(Safeguards::Disabled) {
         neighbors.dependents.retain(|key| !cycle.contains(key));
     } else if let Some(record) = stored.map(StateRecord::read) {
@@ -136,7 +140,8 @@ async fn read_for_destroy(
     Ok(())
 }
 
-/// The Workspaces in `local` that name the state of `workspace`, in any mode. One that is being deleted has no claim to it.
+/// The other Workspaces in `local` that have the same state Secret as `workspace`, whatever their mode. Workspaces that
+/// are being deleted are omitted.
 pub(crate) fn state_sharers<'a>(workspace: &Workspace, local: &'a [Workspace]) -> Vec<&'a Workspace> {
     let own = dependents::secret_of(workspace);
     let is_sharer = |other: &&Workspace| {

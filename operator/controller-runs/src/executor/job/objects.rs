@@ -1,4 +1,4 @@
-//! API requests that the Jobs of runs and of checks both need.
+//! Kubernetes API requests for managing a Job, whether it executes a run or a policy check.
 
 use std::fmt::Debug;
 
@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 
 use super::diagnosis::PodCreation;
 
-/// Lists the Pods of a Job. If the Job has not started and has no Pod, also reads the cause from its Events.
+/// Lists the Pods of a Job. If the Job has not started and has no Pod, also reads its Events to find out why.
 ///
 /// The `uid` excludes an earlier Job with the same name.
 pub async fn job_pods(

@@ -57,8 +57,8 @@ impl Watches {
             | watcher::Event::Apply(object)
             | watcher::Event::Delete(object) = event
             {
-                // Every webhook changes a Repository's status. Only its task reads the status, so no
-                // Workspace is reconciled.
+                // A change of the spec reconciles the Workspaces that read the object. A change of the status, which
+                // every webhook causes in a Repository, matters only to the object's own task, so it is only published.
                 if is_spec_change(&mut generations, event) {
                     watches.reconcile_readers(&object_key(object));
                 } else {

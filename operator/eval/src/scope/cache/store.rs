@@ -1,4 +1,7 @@
-//! The storage of a cache, which the run's budget counts and can empty.
+//! The storage of a cache.
+//!
+//! A run's *budget* enforces its memory limit. The budget counts the cache towards that limit, and empties the cache
+//! before it lets the run fail for lack of memory.
 
 use std::sync::{Arc, OnceLock};
 
@@ -7,7 +10,7 @@ use parking_lot::Mutex;
 
 /// The contents of a [`Store`].
 pub(super) trait Contents: Default + Send + 'static {
-    /// See [`Evictable::overhead`]. Takes constant time.
+    /// The size in bytes, without the cached values, as in [`Evictable::overhead`]. Takes constant time.
     fn overhead(&self) -> u64;
 }
 

@@ -61,8 +61,9 @@ impl Statement {
             None => self.to.is_inside(&earlier.to) || earlier.from.is_inside(&self.from),
         };
 
-        // Suppose that `module.a[0]` moves to `module.a[1]`, and the module has `moved` blocks of its own. Those match
-        // both keys, so they wait for the key change. If the key change also waited for them, there would be a cycle.
+        // A key change does not wait for the moves inside its module. Suppose that `module.a[0]` moves to
+        // `module.a[1]`, and the module has `moved` blocks of its own. These inner moves match both keys, so they wait
+        // for the key change. If the key change also waited for the inner moves, there would be a cycle.
         is_nested && !(self.is_key_change() && self.depth() < earlier.depth())
     }
 
@@ -107,7 +108,7 @@ pub(crate) async fn apply(
 ) -> Result<Moves, Diags> {
     let mut statements: Vec<_> = declared_statements(tree).collect();
 
-    // A `moved` block that names a resource suppresses its automatic move.
+    // A resource that a `moved` block names gets no implied move.
     let is_named = |address: &AbsResource| {
         statements
             .iter()
@@ -160,7 +161,7 @@ fn declared_statements(tree: &Tree) -> impl Iterator<Item = Statement> {
     })
 }
 
-/// The move that preserves an object when `count` is added to or removed from its resource.
+/// The implied move that preserves an object when `count` is added to or removed from its resource.
 fn automatic_statement(tree: &Tree, address: &AbsResource, stored: &ResourceState) -> Option<Statement> {
     let config = tree.resource(&address.config())?;
     let (from, to, span) = match (&config.count, &config.for_each) {

@@ -24,7 +24,7 @@ pub(super) struct ResourceContext<'r> {
     pub(super) config: &'r ResourceConfig,
     pub(super) imports: ImportTargets,
     pub(super) upstream: &'r Upstream,
-    /// The errors for references from the resource to itself. The first instance finds them, and each reports them.
+    /// The errors for references from the resource to itself. They are computed once, and every instance reports them.
     pub(super) self_references: OnceLock<Diags>,
 }
 
@@ -82,7 +82,7 @@ impl<'a> PlanWalk<'_, 'a> {
         let absent = self.options.mode == Mode::RefreshOnly && self.is_absent(address);
         let stored = self.state.current(address).map(|object| &**object);
         if stored.is_none() && self.engine.hooks.only_reads() {
-            // No change is planned for the missing object, but data sources that depend on it must still wait.
+            // A read-only plan does not create the missing object, but data sources that depend on it must still wait.
             records.push(Record::Pending(resource.clone()));
         }
 
@@ -104,7 +104,8 @@ impl<'a> PlanWalk<'_, 'a> {
         self.record_outcome(&instance, outcome, records)
     }
 
-    /// Applies [`conditions::is_absent`] to the stored instances of the resource.
+    /// Whether `self` is an error, rather than unknown, in the postconditions of the instance if it has no object. See
+    /// [`conditions::is_absent`].
     fn is_absent(&self, address: &ResourceInstance) -> bool {
         let stored = self.state.resources.get(&address.resource);
         let last_key = stored.and_then(|stored| stored.instances.keys().next_back());
@@ -126,7 +127,8 @@ impl<'a> PlanWalk<'_, 'a> {
             let object = refreshed
                 .map(|decoded| to_object(decoded, instance.schema))
                 .transpose()?;
-            // The stored and the refreshed state share an unchanged object, which saves memory.
+            // An unchanged object needs no record. The refreshed state then shares it with the stored state, which
+            // saves memory.
             if !self.is_stored(instance, object.as_deref()) {
                 records.push(Record::state(address, None, provider, object));
             }
@@ -166,8 +168,9 @@ impl<'a> PlanWalk<'_, 'a> {
 
         let read_failed = outcome.diags.has_errors() && object.is_none() && outcome.change.is_none();
         if !read_failed && !self.engine.is_deferred(address) {
-            // A data source that waits keeps the destruction of its dependencies from being deferred. That of a `check`
-            // block need not, because no resource can depend on it.
+            // This data source is read during the apply, after the changes of its dependencies. The record keeps the
+            // planner from deferring the destruction of those dependencies to a later plan. A data source in a `check`
+            // block needs no record, because no resource can depend on it.
             if must_wait && instance.config.check.is_none() {
                 records.push(Record::Waiting(address.resource.clone()));
             }
@@ -177,6 +180,7 @@ impl<'a> PlanWalk<'_, 'a> {
         if let Some(check) = outcome.check {
             records.push(Record::Check(address.to_string(), check));
         }
+        // If the read failed inside a `check` block, `outcome.failed` is the result of that block.
         if let (Some(check), Some(name)) = (outcome.failed, &instance.config.check) {
             let address = check_blocks::address(&instance.module, name);
             records.push(Record::Check(address, check));

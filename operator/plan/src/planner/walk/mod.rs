@@ -1,7 +1,8 @@
 //! The planning walk, which visits each node of the graph once its dependencies are complete.
 //!
 //! Visits are concurrent futures on one task. Each receives the [`Upstream`] results that it needs and returns its own
-//! [`Record`]s, which [`PlanWalk::run`] merges. Evaluated values and deferrals are in the [`Engine`].
+//! [`Record`]s, which [`PlanWalk::run`] merges. Evaluated values are in the [`Engine`]. So are the *deferrals*, which
+//! record the nodes whose changes are postponed to a later plan.
 //!
 //! | Module | Contents |
 //! |---|---|
@@ -10,12 +11,12 @@
 //! | `placeholder` | Visits blocks whose instance keys are unknown |
 //! | `undeclared` | Imports into an undeclared resource, and generates its configuration |
 //! | `lists` | Runs the `list` blocks of a query |
-//! | `refresh` | Decides which objects a minimal refresh reads |
+//! | `refresh` | Decides which objects to read in a *minimal refresh*, which does not read them all |
 //! | `replace_triggers` | Evaluates `replace_triggered_by` |
 //! | `action_triggers`, `destroy_triggers`, `action_requests` | Selects the actions that changes trigger or the user requests |
 //! | `invocations` | Has providers plan those actions |
 //! | `results`, `collector` | The results of visits, and their merging |
-//! | `upstream`, `observed` | The earlier results that a visit receives, and from which resources |
+//! | `upstream`, `observed` | The earlier results that a visit receives; the resources whose results it needs |
 //! | `static_traversal`, `concurrent` | Helpers for references with instance keys, and for bounded concurrency |
 //!
 //! The provider calls for one instance are in `runtime/instance`, and `prevent_destroy` is in `runtime/engine`.
@@ -173,8 +174,9 @@ impl PlanWalk<'_, '_> {
                 Box::pin(self.engine.open(resource, &on_check)).await
             }
             Node::Resource(resource) if is_list(resource) => Box::pin(self.list(resource, records)).await,
-            // A minimal refresh reads more objects after the walk, and the providers may still need their ephemeral
-            // credentials then. Ephemeral resources therefore stay open until the engine is closed.
+            // This node normally closes an ephemeral resource. With this refresh scope, however, more objects are read
+            // after the walk, and their providers may need ephemeral credentials. The resource therefore stays open
+            // until the engine is closed.
             Node::Release(_) if self.refresh.scope == RefreshScope::Referenced => Ok(Diags::new()),
             Node::Release(resource) => Box::pin(self.engine.release(resource)).await,
             Node::Resource(resource) => self.visit_resource(resource, upstream, records).await,
@@ -182,7 +184,7 @@ impl PlanWalk<'_, '_> {
                 let visit = self.visit_removals(resource, Configured::NoResource).await;
                 visit.merge_into(records)
             }
-            // A read-only plan skips root outputs. It plans no changes, and an output may be invalid without them.
+            // A read-only plan has no changes, and a root output may be invalid without them, so it is skipped.
             Node::Output(module, _) if module.is_root() && self.engine.hooks.only_reads() => Ok(Diags::new()),
             Node::Output(module, name) => self.visit_output(module, name, records),
             Node::Close(_) => Ok(Diags::new()),
@@ -230,7 +232,7 @@ impl PlanWalk<'_, '_> {
                 }
                 instance.set_output(name, output.value);
             } else if !self.engine.deferrals.lock().covers(&node) {
-                // A deferred output keeps its stored value, because its new one is only a preview.
+                // A deferred output keeps its stored value, because its new value depends on postponed changes.
                 let change = outputs::compare(self.state.outputs.get(name), output.value, output.sensitive);
                 records.push(Record::Output(name.clone(), Box::new(change)));
             }

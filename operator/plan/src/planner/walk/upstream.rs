@@ -37,7 +37,7 @@ pub(super) struct ResourceSummary {
 pub(super) struct InstanceChanges {
     /// Whether any object is updated or replaced.
     pub(super) is_altered: bool,
-    /// The change of each current object.
+    /// The change of each instance's current object. Deposed objects are omitted.
     pub(super) current: BTreeMap<InstanceKey, ObjectChange>,
 }
 
@@ -59,7 +59,10 @@ impl Upstream {
         summary.changes.get(&resource.module)
     }
 
-    /// The resources whose changes a data source must wait for. In its own module, only its own module instance counts.
+    /// The resources whose changes the data source must wait for.
+    ///
+    /// A resource in the same module counts only if it changes in the data source's own module instance. A resource in
+    /// another module counts if it changes in any module instance.
     pub(super) fn pending_for(&self, data: &AbsResource) -> impl Iterator<Item = ConfigResource> {
         let module = data.module.config();
         let pending = self.resources.iter().filter(move |(resource, summary)| {

@@ -65,7 +65,7 @@ pub struct Instance<'w, 'a> {
 }
 
 impl Instance<'_, '_> {
-    /// Charges for the arguments or the result of this instance.
+    /// Counts the size of `value`, which is the instance's arguments or its result, towards the run's budget.
     fn charge_planned(&self, value: &Value) -> Result<(), Diags> {
         let block = BlockRef {
             name: &self.address.resource.resource,
@@ -106,7 +106,7 @@ impl Instance<'_, '_> {
 /// A state object with decoded attributes. Its `Debug` output hides sensitive values.
 #[derive(Clone, Debug)]
 pub struct DecodedObject {
-    /// The attributes, marked.
+    /// The attributes, with their marks, such as `sensitive`.
     pub value: Value,
     /// The provider's private data.
     pub private: Arc<[u8]>,

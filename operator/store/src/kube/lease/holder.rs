@@ -22,7 +22,8 @@ impl Holder {
             .is_some_and(|replica| replica.starts_with(JOB_PREFIX))
     }
 
-    /// Whether the lock expires if it is not renewed. Those of Terraform and of earlier `ashlar` releases do not.
+    /// Whether the lock expires if it is not renewed. The locks of Terraform and of earlier releases of the `ashlar`
+    /// CLI never expire.
     pub fn can_expire(&self) -> bool {
         self.replica.is_some() || self.info.is_expiring()
     }
@@ -37,7 +38,7 @@ impl Holder {
         self.describe(&self.direct_command(slot))
     }
 
-    /// The kubectl plugin's command that releases this lock. `workspace` is the part of it that selects the Workspace.
+    /// The kubectl plugin's command that releases this lock. `workspace` is the arguments that name the Workspace.
     fn plugin_command(&self, workspace: &str) -> String {
         format!("kubectl ashlar force-unlock {workspace} {}", self.quoted_id())
     }

@@ -1,7 +1,10 @@
 //! Model-checks the state lock: every interleaving of three clients, with pauses, lost responses and a wrong clock.
 //!
-//! The decisions are those of `claim`. The model supplies the API server, the time and the order of requests. A client that
-//! takes no more steps has crashed. The holder's replica always appears to be gone, as it does to a Job.
+//! The clients decide with the production code in `claim`. The model supplies the API server, the time and the order of
+//! requests. A crash needs no action of its own: it is a client that takes no more steps.
+//!
+//! A real replica also checks that the holder's replica is gone before it takes a lock over. A Job cannot check that,
+//! so the model assumes the worst case, in which the holder's replica always appears to be gone.
 
 use std::{
     collections::BTreeMap,
@@ -19,18 +22,19 @@ use super::{
 };
 use crate::{LockInfo, kube::names::Slot};
 
-/// Time advances in ticks of `OBSERVATION_PERIOD`. A Lease lasts for this many.
+/// The number of ticks that a Lease lasts. One tick is an `OBSERVATION_PERIOD`, the time for which an expired Lease
+/// must remain unchanged before it is taken over.
 const LIFETIME: u32 = LEASE_DURATION.as_secs().div_ceil(OBSERVATION_PERIOD.as_secs()) as u32;
 const IDS: [&str; 3] = ["lock-0", "lock-1", "lock-2"];
 
-/// The replica of each client, or `None` for a CLI command. Clients of the same replica run one after the other.
 struct LockModel {
+    /// The replica of each client, or `None` for a CLI command. Clients of the same replica run one after the other.
     replicas: [Option<&'static str>; 3],
-    /// Whether the commands are those of `ashlar`, whose locks expire, or of Terraform.
+    /// True if the CLI commands are `ashlar`, whose locks expire. False if they are Terraform, whose locks do not.
     do_commands_expire: bool,
 }
 
-/// A Lease whose times are all the epoch.
+/// A Lease whose renewal time is always the Unix epoch, which keeps the model finite. `World::age` tracks its age.
 #[derive(Clone, Debug, PartialEq)]
 struct Stored(Arc<Lease>);
 
@@ -43,6 +47,7 @@ impl Stored {
         self.0.spec.as_ref()?.holder_identity.as_deref()
     }
 
+    /// The fencing number, which must increase with each acquisition.
     fn fence(&self) -> Option<i32> {
         self.0.spec.as_ref()?.lease_transitions
     }
@@ -124,7 +129,7 @@ impl World {
         IDS.iter().position(|id| *id == holder)
     }
 
-    /// Uses the lowest version that no client remembers, which keeps the model finite.
+    /// Writes the Lease. Its new resource version is the lowest that no client remembers, which keeps the model finite.
     fn store(&mut self, mut lease: Lease) {
         let remembered = self.clients.each_ref().map(|client| match &client.phase {
             Phase::Observing { version, .. } => version.clone(),
@@ -154,7 +159,7 @@ impl World {
         }
     }
 
-    /// The clients that would let a write start.
+    /// The number of clients that believe that they hold an unexpired lock, and would therefore write the state.
     fn confident_holders(&self) -> usize {
         let is_confident = |client: &&Client| client.phase == Phase::Holding && client.age < Some(LIFETIME);
         self.clients.iter().filter(is_confident).count()

@@ -1,7 +1,7 @@
 //! `kubectl ashlar approve` and `reject` with `--pull-request`: create a PlanApproval for each selected preview.
 //!
-//! All checks and the review precede the first write, so that a failed check records no decision for any Workspace. A
-//! *candidate* is a preview's plan to which the decision applies; see `previews`.
+//! All validation and the user's review precede the first write, so that an error in them leaves no decision for any
+//! Workspace. A *candidate* is a preview's plan to which the decision applies; see `previews`.
 
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ pub(in crate::plugin) async fn run(
     printer: &Printer,
 ) -> anyhow::Result<()> {
     let names = &args.selection.names;
-    // The first lookup does not wait. A second one follows only if every plan exists and a check is still running.
+    // The first lookup does not wait. If every plan exists but a policy check is still running, a second lookup waits.
     let (mut previews, mut workspaces) =
         lookup::find(&client, names, number, Duration::ZERO, printer).await?;
     if previews.progress(names) == Progress::Checking {
@@ -106,8 +106,10 @@ fn explain_rejection(previews: &Previews, rejected: &[Candidate<'_>]) -> String 
     note
 }
 
-/// Verifies the diffs, shows them and asks once. With `--yes`, they are still verified, because the user may have reviewed
-/// one earlier, after someone had replaced its Plan object.
+/// Verifies each diff against its plan's digest, shows the diffs, and asks for one confirmation.
+///
+/// With `--yes`, nothing is shown, but the diffs are still verified. The user may have read a diff earlier, and a
+/// forged Plan object would then have shown other changes than those that are being approved.
 async fn review(
     client: &Client,
     previews: &Previews,
@@ -143,7 +145,8 @@ async fn review(
     }
 }
 
-/// Fails if the pull request changed during the review. An unfinished preview can still produce the approved digest.
+/// Fails if the pull request was closed or an approved plan was replaced during the review. A preview that is being
+/// planned again is not an error, because it can still produce the approved digest.
 fn check_current(latest: &Previews, approved: &[Candidate<'_>]) -> anyhow::Result<()> {
     ensure!(
         latest.status.state != PullRequestState::Closed,

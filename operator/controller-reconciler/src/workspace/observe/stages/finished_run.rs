@@ -1,4 +1,6 @@
-//! Starts the draft status from the stored one and the result of a finished run.
+//! Creates the draft status from the stored status and the result of a finished run.
+//!
+//! The *draft status* is the copy that the later stages modify, and that the reconcile publishes at its end.
 
 use ashlar_api::{Reason, Workspace, WorkspaceStatus};
 
@@ -18,6 +20,7 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     let generation = workspace.metadata.generation;
 
     let mut status = workspace.status.clone().unwrap_or_default();
+    // A continuation lets the approval of an interrupted apply cover the remaining changes, so it must be authentic.
     continuation::discard_forged(&mut status, keys);
     applied::merge_run(&mut status, run.as_ref(), generation.unwrap_or_default(), now);
 
@@ -38,7 +41,8 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
         drift::reset_overdue(&mut status, now);
     }
 
-    // If the spec has changed since the run started or the status was written, some failures need no backoff.
+    // `last_failure` delays the next attempt. If the spec has changed since the failure, the edit may have fixed the
+    // cause, so some failures are cleared and retried immediately.
     let reported_generation = match run {
         Some(run) => run.info.generation,
         None => status.observed_generation,
@@ -52,8 +56,8 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     status
 }
 
-/// A deletion does not wait for the backoff of an earlier failure. Neither does an edit that may repair a
-/// Job.
+/// Clears the last failure, which ends its backoff. A deletion clears any failure. An edit clears only a failed Job, or
+/// a lost run of a Workspace with `spec.execution`, because the edit may have corrected the Job's settings.
 fn retry_after_edit_or_deletion(status: &mut WorkspaceStatus, workspace: &Workspace) {
     status
         .last_failure

@@ -1,5 +1,5 @@
-//! Applies wait while the state's replica has another writer's state or lock, because a second tool may be managing the
-//! same resources.
+//! Delays applies if another tool has written or locked the state's replica, because that tool may be managing the same
+//! resources.
 //!
 //! The *state's replica* is a copy of the state in an external backend; see `observe::replica`.
 
@@ -17,6 +17,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let Some(Problem { reason, message }) = &observed.replica.other_writer else {
         return Vec::new();
     };
+    // Only ordinary plans and applies wait. Other tasks continue, such as the Operation that recovers the state.
     if !observed.is_converging() {
         return Vec::new();
     }
@@ -32,6 +33,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         ),
     };
     vec![Obstacle {
+        // The condition shows the message alone, without the remedy.
         is_complete: true,
         report,
         event: Event::None,

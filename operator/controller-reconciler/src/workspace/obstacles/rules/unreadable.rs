@@ -11,6 +11,7 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    // This rule does not stop the removal of a deleted Workspace that destroys nothing.
     if observed.task() == Task::Release {
         return Vec::new();
     }
@@ -25,6 +26,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         None => vec![obstacle],
         Some(owner) => vec![Obstacle {
             reason: Reason::AwaitingHandover,
+            // The message has no advice of its own, so the condition must include the remedy.
             is_complete: false,
             ..obstacle.remedy(Remover::Editor, handover_remedy(observed, owner))
         }],
@@ -33,9 +35,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 
 /// The remedy if the state belongs to the Workspace named `owner`.
 fn handover_remedy(observed: &Observation, owner: &str) -> String {
-    // In a rename, a GitOps sync normally deletes the old Workspace. But an earlier step of that sync can wait for this
-    // Workspace's outputs, so that the deletion never comes. The operator cannot detect that, so the remedy always
-    // includes the command.
+    // When a Workspace is renamed, a GitOps sync normally deletes the old one. The sync can also deadlock: an earlier
+    // step may wait for the new Workspace's outputs, which appear only after the deletion. The operator cannot detect
+    // this deadlock, so the remedy always includes the command that deletes the old Workspace.
     let handover = match observed.mode {
         Mode::Manage => format!(
             "This Workspace takes the state over when that one is deleted, which destroys nothing. If this \

@@ -1,4 +1,7 @@
-//! Reduces the changed inputs of a review to their names, which users who may not read Plans can see. Pure.
+//! Lists the names of the inputs that have changed since an earlier plan. Pure.
+//!
+//! The plan's review also shows their values, but reading it requires access to Plan objects. The names go into the
+//! Workspace's status, which more users can read, so they must reveal no part of a value.
 
 use std::collections::BTreeSet;
 
@@ -29,8 +32,9 @@ pub(super) fn attribution(review: &PlanReview) -> Option<Attribution> {
     attribution.non_empty()
 }
 
-/// Removes the path into a variable or provider argument, because map keys are part of its value. For example,
-/// `var.tags.team` becomes `var.tags`.
+/// Shortens a name to that of the whole variable or provider argument, because a map key would reveal part of the
+/// value. For example, `var.tags.team` becomes `var.tags`. Any other name only loses the suffix `CONTENT`, which marks
+/// the entry for a Secret's content.
 fn without_path(name: &str) -> &str {
     // The argument of a provider follows its address and a space.
     let start = if name.starts_with("var.") {

@@ -1,7 +1,9 @@
-//! Decides, from a Workspace's earlier checks, whether its next one tries shared processes.
+//! Decides whether a Workspace's next drift check tries the provider processes that it shares with other Workspaces.
 //!
-//! A *private* plan uses the Workspace's own processes. A *miss* is a shared attempt that did not find everything
-//! unchanged, so that a private plan had to follow. Repeated misses make a Workspace skip exponentially more attempts.
+//! In this file, a *check* is a drift check. A *shared attempt* is a plan with the shared processes, and can only
+//! confirm that nothing has changed. A *private* plan uses the Workspace's own processes. A *miss* is a shared attempt
+//! that could not confirm this, so that a private plan had to follow. Repeated misses make a Workspace skip
+//! exponentially more attempts.
 
 use std::collections::HashMap;
 
@@ -11,9 +13,10 @@ use parking_lot::Mutex;
 
 use crate::run::reuse::retention::is_frequent;
 
-/// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
+/// A shared process cannot see the Workspace's files, so it may overlook a change. One check in each such interval is
+/// therefore private. This is the *daily private check*.
 const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
-/// If the daily private check is due within this time of another private plan, it is skipped for that day.
+/// The daily private check is skipped if it is due within this time after another private plan.
 const MIN_SHARED_PERIOD: SignedDuration = SignedDuration::from_hours(1);
 /// At most 2^6 - 1 checks are skipped between two attempts.
 const MAX_DOUBLINGS: u32 = 6;
@@ -48,9 +51,11 @@ impl Eligibility {
     pub(in crate::run) fn allows_attempt(&self, uid: &str, check: Check, now: Timestamp) -> bool {
         let mut all = self.0.lock();
         let first_record = || {
-            // The daily private check may have become due while no replica had this Workspace.
+            // This replica has no history, for example after a restart. The daily private check may have become due in
+            // the meantime, so its time is computed from the previous check instead of from now.
             let previous = check.due.saturating_sub(check.interval).unwrap_or(check.due);
-            // After a restart, only a private plan shows whether a warning is that of a failing condition.
+            // A warning may come from a failing `check` block, which rules out sharing. Only a private plan shows
+            // whether it does, so a Workspace with warnings starts with one.
             Record::until(if check.has_warnings {
                 now
             } else {
@@ -71,8 +76,9 @@ impl Eligibility {
             .is_some_and(|record| record.checks_to_skip > 0 || now >= record.shares_until)
     }
 
-    /// Records the result of a shared attempt. Consecutive misses skip 0, 1, 3, 7 and more attempts. The first skips none,
-    /// because the failure of one shared process causes a miss for every Workspace that uses it.
+    /// Records the result of a shared attempt. After consecutive misses, the next 0, 1, 3, 7 and more attempts are
+    /// skipped. The first miss skips none, because it may not be specific to this Workspace: the failure of one shared
+    /// process causes a miss for every Workspace that uses it.
     pub(in crate::run) fn record_attempt(&self, uid: &str, is_unchanged: bool) {
         let mut all = self.0.lock();
         let Some(record) = all.get_mut(uid) else { return };
@@ -102,6 +108,9 @@ impl Eligibility {
     }
 
     /// The check must not use a process that started before this time, because its caches may be outdated.
+    ///
+    /// A process must be newer than a user's last request for a run. For an infrequent check, it must also have started
+    /// after the check became due. Frequent checks reuse the processes of earlier runs.
     pub(in crate::run) fn earliest_start(&self, uid: &str, check: Check) -> Timestamp {
         let requested_at = self.0.lock().get(uid).and_then(|record| record.requested_at);
         let due = (!is_frequent(check.interval)).then_some(check.due);
