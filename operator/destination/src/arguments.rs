@@ -11,8 +11,9 @@ use crate::{
 const MIN_SEARCHED_BYTES: usize = 6;
 /// A text of lowercase letters that is shorter than this is probably an ordinary word, so it is not searched for either.
 const MIN_WORD_BYTES: usize = 12;
-/// The maximum length of a key in a path. The limit is needed because the path of every value below a key repeats it.
-/// The values below a longer key have no path of their own, like the elements of a set.
+/// The maximum length of a key in a path. The path of every value below a key repeats the key, so a long key would
+/// multiply the memory use. The values below a longer key are treated like the elements of a set: they have the path of
+/// their container.
 const MAX_KEY_BYTES: usize = 256;
 
 /// A string, number or bool in a `provider` block, or an unknown value of any type.
@@ -27,12 +28,13 @@ pub struct Argument {
     pub marks: Marks,
     /// The value, if it is a known string.
     pub text: Option<String>,
-    /// The settings in the value, or `None` if it is unknown.
+    /// The settings into which the value's text is split, or `None` if the value is unknown.
     pub parts: Option<Vec<Part>>,
 }
 
 impl Argument {
-    /// The texts to hide: the whole value of a credential, or else the credentials inside it.
+    /// The texts to hide. If the argument is a credential, that is its whole value. For any other argument, and for a
+    /// command-line flag such as `--token=abc`, it is the parts that are credentials.
     pub fn credentials(&self) -> Vec<&str> {
         let parts = self
             .parts
@@ -68,8 +70,9 @@ struct Place {
     path: Path,
     /// The value of [`Argument::member`], or `None` outside a set.
     member: Option<String>,
-    /// The name that describes the value.
+    /// The name by which the value is classified. It is normally the value's key; see `describing_name`.
     name: String,
+    /// The kind that the enclosing blocks and maps pass on to the value.
     parent: Parent,
     marks: Marks,
 }
@@ -96,6 +99,7 @@ fn collect(value: &Value, mut place: Place, arguments: &mut Vec<Argument>) {
         Data::Object(_) | Data::Map(..) => return collect_entries(value, &place, arguments),
         Data::List(_, items) | Data::Tuple(items) => return collect_items(items, &place, arguments),
         Data::Set(_, items) => {
+            // From here on, `Place::child` extends `member` instead of `path`.
             place.member.get_or_insert_default();
             for item in items.iter() {
                 collect(item, place.clone(), arguments);
@@ -173,7 +177,7 @@ fn collect_items(items: &[Value], place: &Place, arguments: &mut Vec<Argument>) 
     }
 }
 
-/// Splits the value of `--name=value`, and starts the position of each part with the flag's name.
+/// Splits the value of `--name=value` into parts, and prefixes the `field` of each part with the flag's name.
 fn split_flag(name: &str, value: &str) -> Vec<Part> {
     let mut parts = text::of_text(name, value);
     for part in &mut parts {

@@ -3,8 +3,9 @@
 //! The diff is the masked plan that a run publishes, both as text and as JSON. An entry starts at its *heading*, a line
 //! such as `# aws_instance.a will be created`.
 //!
-//! The entries show the text that the plugin prints, because only the text says what forces a replacement. The JSON
-//! classifies them. User text cannot start an entry, because the diff indents it further than a heading.
+//! The entries show the text that the plugin prints, because only the text says what forces a replacement. The action
+//! and cause of an entry come from the JSON. User text cannot start an entry, because the diff indents it further than
+//! a heading.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
@@ -23,7 +24,8 @@ use crate::{
 const STATUS_PATH: &str = "  ~ ";
 /// The approximate size of an entry.
 const ENTRY_OVERHEAD_BYTES: usize = 200;
-/// The starts of paragraphs whose content a review shows in another form. Any other text is shown as a note.
+/// The starts of the paragraphs that are dropped, because the front ends show their content in another form. Any other
+/// text outside the entries becomes part of the notes.
 const REDUNDANT: [&str; 10] = [
     "This plan uses the following symbols:",
     "Ashlar will perform the following actions:",
@@ -44,15 +46,17 @@ pub struct ChangeList {
     /// The part of a diff that precedes the changes, such as the provisioners and actions. Absent from a status, and
     /// from a diff of an earlier release.
     pub review: Option<PlanReview>,
-    /// The changes, ordered by section, with destructions first, and then by module.
+    /// The changes, ordered by *section* (destructions, other changes, drift), and then by module.
     pub entries: Vec<Entry>,
-    /// The groups, ordered by section. Within a section, outliers come first, and then smaller groups.
+    /// The *groups* of equal or similar changes to one resource block, ordered by section. Within a section, the
+    /// *outliers*, which differ from a much larger group of their block, come first. Smaller groups precede larger
+    /// ones.
     pub groups: Vec<Group>,
     /// The text outside the entries, such as outputs and deferred changes.
     pub notes: String,
     /// The whole diff.
     pub text: String,
-    /// The position in `text` after the review.
+    /// The position in `text` at which `review` ends and the changes start.
     start: usize,
 }
 
@@ -113,7 +117,8 @@ impl ChangeList {
         list
     }
 
-    /// Divides the text from `offset` on among the entries and the notes. An entry leaves `unseen` when its heading is found.
+    /// Divides the text from `offset` on among the entries and the notes. `unseen` has the entries of the JSON whose
+    /// heading has not been found yet. Each moves to `self.entries` when its heading is found.
     fn split(&mut self, mut offset: usize, unseen: &mut BTreeMap<String, Entry>) {
         let mut is_in_entry = false;
         let mut is_redundant = false;
@@ -163,7 +168,7 @@ impl ChangeList {
         self.text[entry.range.clone()].trim_end()
     }
 
-    /// The address of a group's only member, or else its block.
+    /// The name of a group: the address of its member if it has only one, or else the address of its resource block.
     pub fn name<'a>(&'a self, group: &'a Group) -> &'a str {
         match group.members[..] {
             [only] => &self.entries[only].address,
@@ -230,7 +235,7 @@ fn begin_entry(heading: &str, unseen: &mut BTreeMap<String, Entry>) -> Option<En
     let address = destination.unwrap_or(source);
 
     let action = match rest {
-        // A refresh-only plan has its moves in the drift section.
+        // A refresh-only plan prints its moves in the drift section, and `unseen` has no entry for them.
         _ if destination.is_some() && !unseen.contains_key(address) => Action::Move,
         " has changed" | " has been deleted" => Action::Drift,
         _ if rest.starts_with(" will be invoked") => Action::Invoke,

@@ -100,11 +100,13 @@ impl<'a> Line<'a> {
         (&self.content[..end], self.content[end..].trim_start())
     }
 
+    /// Whether the line belongs to a value that an earlier line opened: it is in a heredoc, or starts with a closing
+    /// bracket.
     fn continues_value(&self) -> bool {
         self.continues_heredoc || self.content.starts_with(['}', ']', ')'])
     }
 
-    /// Whether it only counts the unchanged parts.
+    /// Whether the line is a comment that counts unchanged parts, such as `# (3 unchanged attributes hidden)`.
     pub(crate) fn is_count(&self) -> bool {
         let count = self.content.strip_prefix("# (");
         count.is_some_and(|count| count.starts_with(|first: char| first.is_ascii_digit()))
@@ -136,7 +138,8 @@ pub(crate) fn items<'l, 'a>(lines: &'l [Line<'a>]) -> Vec<&'l [Line<'a>]> {
     items.collect()
 }
 
-/// An item without the old values that become unknown, in a form that is only compared. `None` if all values are known.
+/// A key for comparing items that ignores the old value of anything that becomes unknown. The key is never displayed.
+/// Returns `None` if the item has no unknown value.
 ///
 /// For example, `~ id = "a" -> (known after apply)` and `~ id = "b" -> (known after apply)` give the same result.
 pub(crate) fn outcome(item: &[Line]) -> Option<String> {
@@ -160,6 +163,7 @@ pub(crate) fn outcome(item: &[Line]) -> Option<String> {
             line
         };
         let (name, value) = opening.split_name();
+        // An element of a list has no name, so its first word is part of the old value.
         let has_name = value.starts_with("= ") || value.starts_with(UNKNOWN);
         let name = if has_name { name } else { "" };
         parts.push(format!("{name} {UNKNOWN} {}", opening.forces || line.forces));

@@ -1,5 +1,5 @@
-//! The `backend` and `cloud` blocks. Only the local backend is decoded here; `load::backend` evaluates the others on
-//! request.
+//! The `backend` and `cloud` blocks. Only the local backend is decoded here. The body of any other backend is stored,
+//! and `load::backend` evaluates it when a caller needs its arguments.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Shape, evaluate_constant, only_arguments};
@@ -17,6 +17,8 @@ pub(crate) const LOCAL_BACKEND: Shape = Shape {
 };
 
 impl ModuleBuilder {
+    /// Decodes a `backend` block. A block in an override file replaces the module's `backend` or `cloud` block, so it
+    /// is a duplicate only of another overriding block.
     pub(super) fn backend(&mut self, block: &Block) {
         let is_duplicate = if self.overriding {
             std::mem::replace(&mut self.overridden.backend, true)
@@ -41,8 +43,8 @@ impl ModuleBuilder {
         errors.extend(unsupported_backend(block, self.module.dialect));
         self.module.local_backend = is_local(block).then(|| local_backend(&arguments));
 
-        // In OpenTofu, the arguments can refer to variables and locals, so they are checked after the module is
-        // decoded.
+        // Terraform requires constant arguments. In OpenTofu, they can refer to variables and locals, so they are
+        // checked after the whole module is decoded.
         match self.module.dialect {
             Dialect::Terraform => {
                 for argument in &arguments {

@@ -60,7 +60,7 @@ fn obstacle(origin: &str, method: &Method, headers: &HeaderMap) -> Option<(Statu
         ));
     }
 
-    // To count as the console's own, a request needs at least one of these headers to say so, and neither may contradict it.
+    // A request comes from the console if at least one of these headers says so, and neither names another site.
     let evidence = [
         header("sec-fetch-site").map(|site| site == "same-origin"),
         header("origin").map(|given| given == origin),

@@ -23,15 +23,15 @@ pub(crate) struct Filter {
 }
 
 impl Filter {
-    /// Whether the Workspace has the labels, and the search finds its name or one of its resources. The status is ignored,
-    /// so that a page can count the matches with each status.
+    /// Whether the Workspace matches `label` and `search`. The search can match the Workspace's name, or the address of
+    /// one of its resources. `status` is ignored, so that a page can count the matching Workspaces for each status.
     pub(crate) fn matches(&self, summary: &Summary) -> bool {
         let manages = |query| summary.addresses.find(&query).next().is_some();
         self.has_labels(summary)
             && (contains_words(&summary.key.to_string(), &self.search) || self.address().is_some_and(manages))
     }
 
-    /// The search, if it is an address.
+    /// The search text as a resource address, or `None` if it is not one.
     pub(crate) fn address(&self) -> Option<AddressQuery> {
         self.search.parse().ok()
     }
@@ -54,6 +54,7 @@ impl Filter {
         self.label.split(',').map(str::trim).all(has_term)
     }
 
+    /// Whether the filter has a condition other than the namespace.
     pub(crate) fn is_narrowed(&self) -> bool {
         !(self.search.is_empty() && self.label.is_empty() && self.status.is_empty())
     }

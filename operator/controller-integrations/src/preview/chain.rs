@@ -1,12 +1,14 @@
-//! Orders the Workspaces that a change reaches by their `outputRef` links, so that each dependent can be previewed with the
-//! planned outputs of its upstream Workspaces. Pure.
+//! Orders the Workspaces that a change affects by their `outputRef` links. It does no I/O.
+//!
+//! A *dependent* is a Workspace that reads the outputs of others, which are its *upstream* Workspaces. The order lets
+//! each dependent be previewed with the planned outputs of its upstream Workspaces.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{Mode, PreviewSettings, Workspace};
 use kube::ResourceExt;
 
-/// How many Workspaces one change previews with planned outputs.
+/// The maximum number of dependents that are previewed with planned outputs for one change.
 pub(crate) const MAX_DEPENDENTS: usize = 50;
 
 /// Names of outputs, by the name of their Workspace.
@@ -17,7 +19,7 @@ type OutputNames = BTreeMap<String, BTreeSet<String>>;
 pub(crate) struct Chain {
     /// The outputs that each dependent reads, by the name of the dependent.
     reads: BTreeMap<String, OutputNames>,
-    /// The outputs that any dependent reads.
+    /// The outputs that any dependent reads, by the name of the upstream Workspace.
     read_outputs: OutputNames,
     /// The names of the dependents. Each follows its upstream Workspaces.
     pub(crate) order: Vec<String>,
@@ -43,7 +45,8 @@ impl Chain {
         Self::new(workspaces, |_, _| true)
     }
 
-    /// `workspaces` are of one namespace, and sorted by name.
+    /// Builds the chain from the links that `is_linked(dependent, upstream)` accepts. `workspaces` must belong to one
+    /// namespace, and be sorted by name.
     fn new(workspaces: &[&Workspace], is_linked: impl Fn(&Workspace, &Workspace) -> bool) -> Self {
         let find = |name: &str| {
             let index = workspaces.binary_search_by_key(&Some(name), |other| other.metadata.name.as_deref());

@@ -1,4 +1,7 @@
-//! Derives the keys of the state from `spec.state.encryption`, and from the operator's copy of the keys that it used before. Pure.
+//! Derives the encryption keys of the state. It does no I/O.
+//!
+//! The keys come from the Secret that `spec.state.encryption` names. The operator also stores a *copy* of the keys,
+//! because the state may still need a key that the Secret no longer has.
 
 use std::collections::BTreeMap;
 
@@ -58,8 +61,11 @@ impl KeySet {
         rmp_serde::from_slice(bytes).ok()
     }
 
-    /// Whether the Workspace with the UID `reader` may use this stored copy: it created the copy, or may read a Secret
-    /// of the same name. `permitted` is the name of the key Secret in its spec, if it may read that Secret.
+    /// Whether the Workspace with the UID `reader` may use this stored copy. It may if it created the copy, or if it is
+    /// allowed to read the Secret that the keys came from.
+    ///
+    /// `permitted` is the name of the key Secret in the Workspace's spec, or `None` if the Workspace may not read that
+    /// Secret.
     pub(crate) fn is_for(&self, reader: &str, permitted: Option<&str>) -> bool {
         self.reader == reader || permitted == Some(&*self.secret)
     }

@@ -3,9 +3,11 @@
 //! A *check* is a container that examines a plan for a rule of a PlanPolicy. Its input is the *export*: the
 //! masked plan in Terraform's JSON format.
 //!
-//! `observe` finds which checks the plan needs, and treats each as pending. Only the checker authenticates a
-//! result, so the gate never reads `status.checks` itself. A Workspace without checks causes no call of the
-//! checker.
+//! `observe` finds which checks the plan needs, and treats each as pending. This module then asks the *checker*, which
+//! runs the containers, for the results. Only the checker can authenticate a result, so the gate never reads
+//! `status.checks` itself. The checker is not called for a Workspace without checks.
+//!
+//! The *draft status* is the status that this reconcile will write.
 
 use ashlar_api::{CheckPhase, CheckResult, RequiredChecks, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -22,7 +24,8 @@ use crate::policy::checks::disabled;
 /// The end of a check triggers a reconcile. This interval covers missed events and timeouts.
 const POLL: SignedDuration = SignedDuration::from_secs(15);
 
-/// Starts and collects the checks of the pending plan, and releases those of its predecessor.
+/// Starts the checks of the pending plan and collects their results. If an earlier plan is no longer pending, stops its
+/// checks and deletes its export.
 pub(super) async fn advance(context: &Context, observed: &mut Observed) {
     let previous = observed.workspace.status.as_ref().and_then(checked_digest);
     if previous != checked_digest(&observed.status) {
@@ -31,8 +34,9 @@ pub(super) async fn advance(context: &Context, observed: &mut Observed) {
     discard_replaced(&mut observed.status);
 
     let observation = &observed.observation;
-    // No check is started for a plan that a requested one is about to replace, or while the Workspace is suspended or
-    // this replica is draining. The recorded results still count.
+    // If a user has requested a new plan, and planning is the Workspace's next task (`is_converging`), the pending plan
+    // is about to be replaced. No check is started then, nor while the Workspace is suspended or this replica is
+    // draining. The recorded results still count.
     let is_replaced = observation.requested && observation.is_converging();
     if observation.suspended || observation.draining || is_replaced {
         return confirm(context, observed).await;
@@ -49,8 +53,8 @@ pub(super) async fn advance(context: &Context, observed: &mut Observed) {
     postpone_periodic_plan(observed);
 }
 
-/// Adds `results` to the observation and the draft status. `replan_at` is when to plan again for a missing
-/// export.
+/// Adds `results` to the observation and the draft status. `replan_at` is set if the export is missing, and is the time
+/// at which to plan again in order to restore it.
 fn record_results(observed: &mut Observed, results: Vec<CheckResult>, replan_at: Option<Timestamp>) {
     let now = observed.observation.now;
     let findings = &mut observed.observation.findings;
@@ -64,7 +68,8 @@ fn record_results(observed: &mut Observed, results: Vec<CheckResult>, replan_at:
     observed.status.checks = results;
 }
 
-/// Adds the recorded results that are still valid. It bypasses the cache, and starts nothing.
+/// Adds to the observation the results in the status that are still authentic and current. The checker reads from the
+/// API server instead of the cache, and starts no check.
 pub(super) async fn confirm(context: &Context, observed: &mut Observed) {
     let Some(request) = request(observed) else { return };
     let progress = match &context.options.checker {
@@ -75,7 +80,7 @@ pub(super) async fn confirm(context: &Context, observed: &mut Observed) {
     observed.observation.findings.add_check_results(&progress.results);
 }
 
-/// Whether the stored status has the results of the draft.
+/// Whether the stored status already has the check results of the draft status.
 pub(super) fn are_recorded(observed: &Observed) -> bool {
     let stored = observed.workspace.status.as_ref();
     stored.is_none_or(|status| status.checks == observed.status.checks)
@@ -99,7 +104,8 @@ fn scope(observed: &Observed) -> CheckScope {
     }
 }
 
-/// The request for the checks of the pending plan. Returns `None` if that plan needs no check, or is out of date.
+/// The request for the checks of the pending plan. Returns `None` if that plan needs no check or is out of date. Also
+/// returns `None` if the state or the inputs could not be read, or the state is not the expected one.
 fn request(observed: &Observed) -> Option<CheckRequest> {
     let Observed {
         observation, status, ..
@@ -109,8 +115,9 @@ fn request(observed: &Observed) -> Option<CheckRequest> {
         return None;
     }
 
-    // Each request to reconcile starts a new round of checks. The round stays the same when a plan handles
-    // the request or the annotation is removed.
+    // A *round* is one execution of the checks, and results of other rounds do not count. A round is identified by the
+    // user's latest request to reconcile, so each request repeats the checks. The status remembers the handled request,
+    // so removing the annotation does not start another round.
     let requested_at = observed.annotations.requested_at.as_ref();
     let round = requested_at.or(status.last_handled_reconcile_at.as_ref());
     let rules = checks.iter().map(|check| CheckRule {
@@ -140,8 +147,8 @@ fn checked_digest(status: &WorkspaceStatus) -> Option<&str> {
     is_checked.then_some(&*plan.digest)
 }
 
-/// Removes the results of earlier plans. Results outlast an apply and an empty plan, but not another plan
-/// with changes.
+/// Removes the results of earlier plans once another plan with changes is pending. After an apply or an empty plan, the
+/// results remain in the status.
 fn discard_replaced(status: &mut WorkspaceStatus) {
     let needs_checks = required(status).is_some();
     if let Some(plan) = &status.plan
@@ -153,8 +160,8 @@ fn discard_replaced(status: &mut WorkspaceStatus) {
     }
 }
 
-/// Delays a due periodic plan while a check is pending. That plan can have another digest, so a check that is
-/// slower than the interval might never end.
+/// Delays a due periodic plan while a check is pending. The periodic plan could have another digest, which would
+/// restart the checks. A check that takes longer than the interval between plans might then never finish.
 fn postpone_periodic_plan(observed: &mut Observed) {
     let Observed {
         observation, status, ..
@@ -165,7 +172,7 @@ fn postpone_periodic_plan(observed: &mut Observed) {
         .any(|result| result.phase == CheckPhase::Pending);
     let is_due = observation.due.is_some_and(|due| due <= observation.now);
 
-    // After a failure, the time is that of the retry.
+    // After a failure, `due` is the time of the retry, which is not delayed.
     if is_pending && is_due && observation.failure.is_none() {
         let delay = Schedule::of(&observed.workspace).until_check(observation.now);
         let next = status_time_after(observation.now, delay);
@@ -174,8 +181,8 @@ fn postpone_periodic_plan(observed: &mut Observed) {
     }
 }
 
-/// Returns when to plan again, if the exported plan is missing. Each plan that does not restore it doubles
-/// the delay.
+/// Returns when to plan again, or `None` unless the export is missing. A check cannot start without the export, and
+/// only a new plan can restore it. The delay doubles with each plan after which the export is still missing.
 fn schedule_export(context: &Context, observed: &Observed, is_missing: bool) -> Option<Timestamp> {
     let now = observed.observation.now;
     let outcome = observed.result().map(|result| &result.outcome);

@@ -85,7 +85,8 @@ pub struct Plan {
     pub invocations: Vec<Invocation>,
     /// The resource blocks generated for imported objects. `config` also contains them as a file.
     pub generated: BTreeMap<ResourceInstance, Arc<str>>,
-    /// The non-null outputs of child modules. The state does not store these, so Terraform counts them as changed.
+    /// The names of the non-null outputs of child modules. The state does not store such outputs, so Terraform counts
+    /// them as changed when it lists the attributes that are relevant to a plan. Rendering does the same.
     pub module_outputs: BTreeMap<ModuleInstance, BTreeSet<Arc<str>>>,
 }
 
@@ -102,6 +103,7 @@ impl Plan {
         }
 
         let mut state = self.prior_state.clone();
+        // `Op::Drop` removes a data source from the state. No apply will execute these steps, so they are done here.
         let dropped = self.steps.iter().filter_map(|step| match step.op {
             Op::Drop(index) => self.changes.get(index),
             _ => None,
@@ -114,8 +116,8 @@ impl Plan {
         (!same_content(&state, &self.previous_state)).then_some(state)
     }
 
-    /// Returns an error unless `current` is the state that the plan was created from. A state that was never written
-    /// takes its lineage from the plan.
+    /// Returns an error unless `current` is the state that the plan was created from. If that state had never been
+    /// written, it had no lineage. The lineage of `prior_state` is then expected instead.
     pub fn stale_state_error(&self, current: &State) -> Option<Diag> {
         let previous = &self.previous_state;
         let lineage = match previous.lineage.as_str() {
@@ -158,7 +160,7 @@ impl Plan {
     }
 
     /// Whether the refresh changed or dropped a deposed object, which `drift` does not cover. Objects are matched by
-    /// deposed key, because a move preserves it.
+    /// deposed key instead of address, because a move changes only the address.
     fn deposed_have_changed(&self) -> bool {
         let deposed = |state: &State| -> Vec<_> {
             let objects = state.objects();

@@ -49,10 +49,11 @@ impl PrivateDirectory {
             path: create_numbered(&builder, scratch)?,
             network_env: Vec::new(),
         };
-        if let Environment::Only(own) = &options.environment {
-            let own = [own, extra_env].concat();
+        // A process with an inherited environment already has the proxy and CA variables.
+        if let Environment::Only(configured) = &options.environment {
+            let own_env = [configured, extra_env].concat();
             directory.network_env =
-                network_env::prepare(|name| std::env::var_os(name), &own, &directory.path)?;
+                network_env::prepare(|name| std::env::var_os(name), &own_env, &directory.path)?;
         }
 
         builder.create(directory.home())?;

@@ -16,7 +16,8 @@ use ashlar_provider::container_memory_percent;
 use parking_lot::Mutex;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// After this time, the container's memory usage is assumed to include the most recently admitted plan.
+/// The time that an admitted run is given to allocate its memory. Until then, the container's memory usage may not
+/// include that run, so no further large run is admitted while others are active.
 const GROWTH_PERIOD: Duration = Duration::from_secs(20);
 /// How long a plan waits for a permit. The wait is short, because the plan occupies a concurrency slot meanwhile, and its
 /// blocked thread cannot notice the run's timeout.

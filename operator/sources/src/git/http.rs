@@ -103,14 +103,14 @@ impl Connection {
         let final_url = response.address.without_userinfo();
         let tail = url.strip_prefix(base).unwrap_or(url);
         if final_url != address.without_userinfo() {
-            let base = final_url.strip_suffix(tail).ok_or_else(|| {
+            let new_base = final_url.strip_suffix(tail).ok_or_else(|| {
                 FetchError::refused(format!(
                     "{address} redirects to {}, which is not a git repository. Check the URL and the \
                      credentials.",
                     response.address
                 ))
             })?;
-            self.base = Some(base.to_owned());
+            self.base = Some(new_base.to_owned());
         }
         Ok(response)
     }

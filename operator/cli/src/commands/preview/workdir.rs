@@ -27,7 +27,8 @@ pub(super) fn write(files: &BTreeMap<String, Arc<[u8]>>, workdir: &Path) -> anyh
     Ok(())
 }
 
-/// Writes `spec.source.extraFiles` into the copy of the root module. A link is replaced, so that its target is unchanged.
+/// Writes `spec.source.extraFiles` into the copy of the root module. An existing file is removed first: it may be a
+/// symbolic link, and writing through the link would change its target.
 pub(super) fn add_extra_files(files: &BTreeMap<String, FileText>, root: &Path) -> anyhow::Result<()> {
     for (name, text) in files {
         let mut parts = Path::new(name).components();
@@ -51,7 +52,7 @@ pub(super) fn add_extra_files(files: &BTreeMap<String, FileText>, root: &Path) -
 
 /// Copies a directory tree into `workdir`, which must be canonical. Symbolic links are redirected into the copy.
 ///
-/// The result lists the entries that the copy lacks.
+/// The result lists the files, directories and submodules that are missing from the copy.
 pub(super) fn copy(source: &Path, workdir: &Path, printer: &Printer) -> anyhow::Result<SourceView> {
     let mut view = SourceView::default();
     view.add_path(".");

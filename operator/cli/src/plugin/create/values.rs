@@ -64,6 +64,7 @@ pub(super) fn backend_assignments(checkout: &Checkout, file: &str) -> anyhow::Re
     check(&diags, &sources)?;
 
     let mut assigned = Assignments::new();
+    // Without a `workspaces` block, the file has the syntax of a variable file.
     let Some(block) = body.blocks_of("workspaces").next() else {
         for (name, input) in inputs(checkout, [file], &mut sources)? {
             if let InputValue::Value(value, _) = &input.value {
@@ -73,6 +74,7 @@ pub(super) fn backend_assignments(checkout: &Checkout, file: &str) -> anyhow::Re
         return Ok(assigned);
     };
 
+    // Record the block as `set_argument` records an object: one entry for `workspaces`, and one for each attribute.
     assigned.insert("workspaces".to_owned(), None);
     for (prefix, body) in [("", &body), ("workspaces.", &block.body)] {
         for attribute in &body.attributes {

@@ -36,7 +36,8 @@ pub(in crate::repository) struct Extract {
     pub(super) changes: Vec<Change>,
     /// Whether the plan has no further groups.
     pub(super) is_complete: bool,
-    /// The text of the diff. Empty unless the comment is detailed.
+    /// The parts of the diff's text that fit into a comment. Empty unless the comment is *detailed*, which means that
+    /// it shows changed attributes and lines.
     pub(super) diff: Selection,
     /// Equal for diffs that differ only in unchanged attributes.
     pub(super) fingerprint: String,
@@ -45,7 +46,7 @@ pub(in crate::repository) struct Extract {
 /// A [`Group`] of bounded size.
 pub(super) struct Change {
     pub(super) action: Action,
-    /// The action, and whether the objects are also imported or moved.
+    /// The action in words, including whether the objects are also imported or moved.
     pub(super) label: String,
     /// The address of the resource block, as a Markdown code span.
     pub(super) block: String,
@@ -53,7 +54,9 @@ pub(super) struct Change {
     pub(super) addresses: Vec<String>,
     /// The number of objects in the group.
     pub(super) count: usize,
+    /// Whether a changed value is not shown, so that the objects may differ in it.
     pub(super) is_masked: bool,
+    /// Whether the objects differ in a value that is shown.
     pub(super) is_varying: bool,
     pub(super) is_outlier: bool,
     /// The group's hash of its visible changes.
@@ -74,11 +77,11 @@ pub(super) struct Change {
 
 /// Hashes of one changed line. They serve only to find outliers, and never prove that changes are identical.
 pub(super) struct LineHashes {
-    /// The name with the old and the new value.
+    /// The hash of the sign, the attribute's name, and the old and new values.
     pub(super) whole: u64,
-    /// The sign and the attribute's name.
+    /// The hash of the sign and the name.
     pub(super) name: u64,
-    /// The name and the new value.
+    /// The hash of the sign, the name and the new value.
     pub(super) result: u64,
 }
 
@@ -178,7 +181,8 @@ impl Change {
 /// Identifies the changes of a group, and the objects that have them.
 fn hash_group(list: &ChangeList, group: &Group) -> String {
     let entries = group.members.iter().map(|index| &list.entries[*index]);
-    // The fingerprint of similar changes does not say which member has which value.
+    // If the members differ in some values, the fingerprint does not say which member has which value. The whole text
+    // of each member is then hashed instead of its address.
     let texts: Vec<_> = if group.varying.is_empty() {
         entries.map(|entry| entry.address.as_str()).collect()
     } else {

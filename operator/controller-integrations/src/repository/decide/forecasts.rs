@@ -1,6 +1,8 @@
 //! Gives each preview a *forecast*: the obstacles that its plan would meet at the gate after a merge.
 //!
-//! An empty list means that the merge applies the plan, so a forecast that cannot be computed has an obstacle that says so.
+//! An *entry* is the preview of one pull request for one Workspace, and holds the forecast in `obstacles`. An empty
+//! list means that the plan is applied after the merge. A forecast that cannot be computed therefore gets an obstacle
+//! that says so.
 
 use ashlar_api::{
     Obstacle, ObstacleEffect, PullRequest, PullRequestStatus, Reason, Remover, WorkspacePreview,
@@ -30,8 +32,8 @@ pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
         predict(memory, observed, inputs);
     }
 
-    // Without the host, the previews may describe other commits or rules. This obstacle is added last, so that a dependent's
-    // forecast does not take it for an obstacle of its dependency.
+    // While the Git host is unavailable, the previews may be based on outdated commits or rules. This obstacle is added
+    // after `predict`. Otherwise, a dependent's forecast would treat it as an obstacle of the dependency.
     if !observed.is_host_available {
         let entries = memory
             .open_mut()
@@ -105,8 +107,8 @@ fn record(facts: &ForecastFacts<'_>, name: &str, request: &mut TrackedRequest) {
     request.forecasts.insert(name.to_owned(), forecast);
 }
 
-/// Replaces the entry's obstacles. An entry that an earlier release wrote gets an additional one, because it lacks
-/// facts that could stop its plan.
+/// Replaces the entry's obstacles. An entry that an earlier release wrote lacks some facts that could stop its plan, so
+/// it gets an additional obstacle that says so.
 fn set_obstacles(entry: &mut WorkspacePreview, obstacles: Vec<Obstacle>) {
     entry.obstacles = obstacles;
 
@@ -120,7 +122,7 @@ fn set_obstacles(entry: &mut WorkspacePreview, obstacles: Vec<Obstacle>) {
     }
 }
 
-/// Adds an obstacle unless the entry has it. In a full list, it replaces the last one.
+/// Adds an obstacle unless the entry already has it. If the list is full, the new obstacle replaces the last one.
 fn append(entry: &mut WorkspacePreview, obstacle: Obstacle) {
     if !entry.obstacles.contains(&obstacle) {
         entry.obstacles.truncate(MAX_OBSTACLES - 1);
@@ -135,7 +137,8 @@ fn unchecked() -> Obstacle {
     )
 }
 
-/// The obstacle that replaces the forecast of a provisional plan, which no merge applies.
+/// The obstacle that replaces the forecast of a *provisional* plan, which is a plan that uses unknown outputs of a
+/// dependency. Such a plan is never applied.
 fn provisional() -> Obstacle {
     Obstacle {
         reason: Reason::DependencyNotReady.as_str().to_owned(),
@@ -161,7 +164,7 @@ fn unknown(message: &str, remedy: &str) -> Obstacle {
     }
 }
 
-/// The PullRequest with only the entry of one Workspace, if that has a plan.
+/// A copy of the PullRequest with only the entry of one Workspace. Returns `None` unless that entry has a plan.
 fn excerpt(tracked: &TrackedRequest, workspace: &str) -> Option<PullRequest> {
     let entry =
         entry::find(&tracked.status.workspaces, workspace).filter(|entry| entry::has_any_plan(entry))?;

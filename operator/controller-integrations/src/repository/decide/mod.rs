@@ -1,7 +1,11 @@
 //! The decision of a Repository's task. It does no I/O and reads no clock, so `tests` can play any order of events through it.
 //!
-//! It advances the status of each PullRequest in the `Memory`, and returns the work that brings the previews and the host up to
-//! date. The previews that it starts count as running from then on, so the caller must start them.
+//! It advances the status of each PullRequest in the `Memory`, and returns the work that brings the previews and the
+//! Git host up to date. The previews that it decides to start count as running from then on, so the caller must start
+//! them.
+//!
+//! An *entry* is the preview of one pull request for one Workspace. A *report* is the comment and the commit statuses
+//! that the task posts on a pull request.
 //!
 //! | Module | Decides |
 //! |---|---|
@@ -30,6 +34,7 @@ use super::model::{
 pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) -> RepositoryDecision {
     let mut decision = RepositoryDecision::default();
     let max_open = usize::try_from(observed.expected.repository.spec.pull_requests.max_open).unwrap_or(0);
+    // A pull request's *listing* names the Workspaces that need an entry, with their current inputs.
     let listings = previews::listings(memory, observed);
 
     // Reset the outdated entries of the open pull requests.
@@ -42,6 +47,7 @@ pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
             &mut decision,
         );
     });
+    // Select the pull requests that are planned, of which there are at most `max_open`.
     places::assign(memory, max_open);
     coverage::update(memory, observed);
 
@@ -62,8 +68,9 @@ pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
         .values_mut()
         .filter(|request| request.has_unsaved_status())
     {
-        // The obstacles are recomputed at full size in every step, so a large status always differs from the stored
-        // one. Shorten it first, and mark the report as outdated only if it still differs.
+        // A large status is shortened before it is stored, but every step recomputes its obstacles at full size. Such a
+        // status therefore always differs from the stored one here. Shorten it first, and mark the report as outdated
+        // only if the status still differs.
         size_limit::fit(&mut request.status);
         request.report.is_current &= !request.has_unsaved_status();
     }

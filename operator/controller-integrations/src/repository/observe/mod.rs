@@ -1,5 +1,8 @@
-//! Reads everything that a decision needs. Its only writes withdraw approvals, create and delete PullRequests as the host lists
-//! them, request fetches, and advance checks.
+//! Reads everything that the decision of a Repository's task needs. The *host* is the Git host, and the *targets* are
+//! the Workspaces that the Repository previews.
+//!
+//! This step also makes four kinds of writes. It withdraws approvals, creates and deletes PullRequests to match the
+//! host's list, requests fetches, and advances checks.
 //!
 //! | Module | Reads |
 //! |---|---|
@@ -9,7 +12,7 @@
 //! | `previews` | The permissions for forks, the PlanApprovals and the progress of checks |
 //! | `coverage` | The dependencies, also in other namespaces |
 //! | `forecasts` | What the gate would consider after a merge |
-//! | `merges` | How far each Workspace is with a merge |
+//! | `merges` | The progress of each Workspace in applying a merge |
 
 mod audit;
 mod coverage;
@@ -46,7 +49,7 @@ use super::{
 };
 use crate::{preview::evaluation::Evaluation, task::Task};
 
-/// Call its methods in the order in which they are defined.
+/// Performs the reads of each step of the task. Call its methods in the order in which they are defined.
 pub(super) struct Observer<'a> {
     task: &'a Task,
     workspaces: WorkspaceReader,
@@ -77,7 +80,8 @@ impl<'a> Observer<'a> {
         let task = self.task;
         self.forecasts.expire(&task.namespace, changed);
 
-        // A new revision is often a merge, which must be known before its pull request is previewed again.
+        // A target's new revision is often the merge of a pull request. Poll the host first, so that a merged pull
+        // request is not previewed again.
         let targets = self.workspaces.read(task, changed).await?;
         if targets.may_reveal_merge(&self.targets) {
             connection.poll_soon();
@@ -88,10 +92,12 @@ impl<'a> Observer<'a> {
         self.targets = targets;
 
         store::refresh(task, memory, changed).await?;
-        // After a restart, the poll can close a pull request whose checks still have to be stopped.
+        // Take over the checks that an earlier process recorded. This must precede the poll, which can close a pull
+        // request whose checks then have to be stopped.
         memory.adopt_checks(&self.targets);
 
-        // No watch reports a Repository in another shard, so each poll looks too.
+        // A *rival* is another Repository of the namespace that posts the same commit status. No watch reports a
+        // Repository in another shard, so the search for a rival is also repeated whenever a poll is due.
         let has_other_changed = changed
             .iter()
             .any(|key| key.kind == "Repository" && key.name != task.name);
@@ -125,6 +131,7 @@ impl<'a> Observer<'a> {
         Ok(())
     }
 
+    /// Records the results of finished previews in `memory` and in the metrics.
     pub(super) fn record_results(&self, memory: &mut Memory, results: Vec<(PreviewKey, Evaluation)>) {
         for (key, evaluation) in results {
             if let Some(phase) = memory.record_result(&key, evaluation, &self.targets, ashlar_clock::now()) {
@@ -133,7 +140,7 @@ impl<'a> Observer<'a> {
         }
     }
 
-    /// Reads the remaining facts, as far as the pull requests in `memory` need them.
+    /// Reads the facts that the earlier methods have not read, but only those that the pull requests in `memory` need.
     pub(super) async fn observe<'s>(
         &'s mut self,
         repository: &'s Repository,

@@ -12,12 +12,14 @@
 //! | `known_digests` | Any plan that a user's decision may name | Reuses the digest if its older formula matches |
 //! | `unbound_digest` | A pending plan with the oldest formula | Reuses the digest if that formula matches |
 //!
-//! The last two let approvals survive an upgrade of the operator that changes how digests are computed. The oldest
-//! formula covers no provider settings, *version 1* covers those in the spec, and the current *version 2* also covers the
-//! evaluated ones that select a host or an account. The run loads no plan for these two fields. It hashes the new plan
-//! with the older formula, and keeps the result if that is one of the given digests.
+//! The last two fields let approvals survive an upgrade of the operator that changes the *formula*, which is how
+//! digests are computed. The oldest formula covers no provider settings. *Version 1* covers the settings in the spec.
+//! The current *version 2* also covers the evaluated settings that select a host or an account.
 //!
-//! `inputs_digest` is not a plan digest. It is a hash of what goes into a plan, which the reconciler computes.
+//! The run loads no plan for these two fields. It hashes the new plan with the older formula. If the result is one of
+//! the given digests, the result becomes the new plan's digest.
+//!
+//! `inputs_digest` is not a plan digest. The reconciler computes it from the configuration and the inputs of a plan.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -70,9 +72,11 @@ pub struct PlanParams {
     /// Set if the plan may try a minimal refresh. Otherwise, a refresh reads every object.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub minimal_refresh: Option<MinimalRefresh>,
-    /// The interval of the drift checks, if this plan is not a drift check but its full refresh will count as one. That
-    /// is the case if a check is due, or if later minimal refreshes will rely on this refresh. The run then starts
-    /// new provider processes whenever a check with this interval would, so that no provider's cache hides drift.
+    /// The interval of the drift checks. It is set only if this plan is not a drift check, but its full refresh takes
+    /// the place of one: either a check is due, or later minimal refreshes will rely on this refresh.
+    ///
+    /// A provider's cache could hide drift. The run therefore starts new provider processes if a drift check with this
+    /// interval would do so.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaced_check_interval: Option<Duration>,
 }
@@ -95,11 +99,12 @@ pub struct LatestSource {
 pub struct MinimalRefresh {
     /// When a plan last read every object. The new plan reports this time, because it relies on that refresh.
     pub last_full_refresh_at: Timestamp,
-    /// The basis of the latest plan. If the stored state does not match it, a state edit or an unfinished apply has
-    /// changed the state since then, and the run uses a full refresh.
+    /// The inputs and state that the latest plan was based on. If the stored state does not match, a state edit or an
+    /// unfinished apply has changed the state since then, and the run uses a full refresh.
     pub basis: Basis,
-    /// A minimal refresh requires that the providers' inputs have not changed. If this is set, only their arguments are
-    /// compared. It is set for a preview with its own identity, whose environment never equals that of the Workspace.
+    /// A minimal refresh requires that the providers' arguments and environment have not changed. If this is set, only
+    /// the arguments are compared. It is set for a preview that has its own identity, because the environment of such a
+    /// preview never equals that of the Workspace.
     pub compares_only_arguments: bool,
 }
 
@@ -113,8 +118,8 @@ pub struct Check {
     /// Whether the check may first try provider processes that it shares with other Workspaces. Such an attempt can
     /// only confirm that nothing has changed, so the latest plan must be empty and cover every resource.
     pub may_share: bool,
-    /// Whether the latest plan had warnings. One of them may come from a failing `check` block, so after a restart of
-    /// the operator, such a Workspace first plans with its own provider processes.
+    /// Whether the latest plan had warnings. A warning may come from a failing `check` block, which rules out shared
+    /// processes. After a restart of the operator, such a Workspace therefore first plans with its own processes.
     #[serde(default)]
     pub has_warnings: bool,
 }

@@ -20,11 +20,11 @@ use crate::{
     workspace::status::conditions::Conditions,
 };
 
-/// The decoder allows 127 levels of nesting. This many of them are reserved for the objects around a variable's value,
-/// with a margin, which leaves 100 for the value.
+/// The decoder allows 127 levels of nesting, and a variable's value may use 100 of them. The other 27 are reserved for
+/// the objects that enclose the value, including a margin.
 const ENCLOSING_LEVELS: usize = 27;
 
-/// The parts of a Workspace that can be read whatever else it contains.
+/// The parts of a Workspace that can still be decoded when the whole object cannot.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Undecodable {
@@ -107,6 +107,7 @@ impl Undecodable {
     fn is_deleted_with_retention(&self) -> bool {
         let retains =
             self.spec.deletion_policy == "Retain" || matches!(&*self.spec.mode, "PlanOnly" | "Observe");
+        // A *handover* deletes the Workspace without a destroy, and leaves its state for the next Workspace.
         let is_handed_over = self.metadata.annotations.get(HANDOVER) == Some(&self.metadata.uid);
         (retains || is_handed_over) && self.is_deleted()
     }
@@ -132,7 +133,7 @@ impl Undecodable {
         Ok(())
     }
 
-    /// Publishes an event and sets the conditions, unless they already report the same.
+    /// Publishes an event and sets the conditions, unless the conditions already report this problem.
     async fn report(mut self, client: &Client, events: &Events) -> kube::Result<()> {
         let generation = self.metadata.generation;
         let before = self
@@ -169,7 +170,7 @@ impl Undecodable {
         subject
     }
 
-    /// Uses an untyped request, because the response cannot be decoded either.
+    /// Writes the status with an untyped request, because the response contains the undecodable Workspace.
     async fn write_status(&self, client: &Client) -> kube::Result<()> {
         let metadata = &self.metadata;
         let body = json!({
@@ -186,6 +187,7 @@ impl Undecodable {
 
     /// Names the invalid field. The decoder's own message is not used, because it can quote a value.
     fn cause(&self) -> String {
+        // Wrap each value in arrays, so that the decoder rejects a value with more than 100 levels.
         let open = "[".repeat(ENCLOSING_LEVELS);
         let close = "]".repeat(ENCLOSING_LEVELS);
         let is_invalid = |value: &RawValue| decode::<Value>(&format!("{open}{value}{close}")).is_err();

@@ -14,6 +14,7 @@ use super::{arguments::Arguments, error::BackendError};
 use crate::run::{context::session::RunSession, elsewhere::source::CLUSTER_ARGUMENTS};
 
 pub(super) struct SecretBackend {
+    /// The location of the state that the backend names.
     slot: Slot,
     /// Whether the backend names the Workspace's own state.
     pub(super) is_own: bool,
@@ -60,6 +61,8 @@ impl SecretBackend {
         )
         .map_err(|diags| format_errors(&diags))?;
         let is_own = workspace.slot().is_ok_and(|own| own == slot);
+        // The Workspace's own state is read with its encryption keys and the operator's client. Any other Secret is
+        // selected by the Workspace's author, so it is read as the Workspace's ServiceAccount, if there is one.
         let (slot, secret_client) = if is_own {
             let keyed = session.slot().map_err(|diags| format_errors(&diags))?;
             (keyed, session.client().clone())
@@ -95,8 +98,9 @@ impl SecretBackend {
         }
     }
 
+    /// Returns the lock that another process holds on the backend's state, if any. It does not take the lock.
     pub(super) async fn lock(&self) -> Result<Option<BackendLock>, BackendError> {
-        // The run itself takes the lock of its own state.
+        // The lock on the Workspace's own state is taken by this run, so it is not reported.
         if self.is_own {
             return Ok(None);
         }

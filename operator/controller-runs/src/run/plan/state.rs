@@ -1,7 +1,8 @@
 //! Holds the state during a plan.
 //!
-//! A first plan or a drift check is expected to change nothing, so it takes the lock only once it has something
-//! to write. It then verifies that the state has not changed since it was read.
+//! A first plan or a drift check is expected to leave the state unchanged. Such a plan *defers* the lock: it reads the
+//! state without the lock, and takes the lock only once it has something to write. It then verifies that the state has
+//! not changed since it was read.
 
 use ashlar_api::Reason;
 use ashlar_controller_model::run::result::{Outcome, RunError, RunResult};
@@ -31,6 +32,7 @@ pub(super) struct UnopenedState {
     stored: Recovered,
     /// The lock, if the run holds it without writing. It keeps other tools from changing the state.
     lock: Option<Lock>,
+    /// A file that exists while this plan runs. If the operator dies, the file remains and reveals the interruption.
     _marker: RunMarker,
 }
 
@@ -56,11 +58,14 @@ impl PlanState {
 
         let (slot, lock, stored) = if defer_lock && let Some((slot, stored)) = read_if_idle(session).await {
             session.handle.await_confirmation(None).await?;
+            // An earlier plan left its marker, and may have killed the operator. Failing this attempt causes a retry
+            // with a backoff.
             if was_lost {
                 return Err(lost_run("plan", "the operator restarted"));
             }
             (slot, None, stored)
         } else if session.history.is_read_only {
+            // Another tool may be managing the state, so the store must not be opened, which would write to it.
             let (slot, lock, stored) = read_under_lock(session, Confirmation::Await).await?;
             (slot, Some(lock), stored)
         } else {
@@ -99,7 +104,8 @@ impl PlanState {
         }
     }
 
-    /// Checks that the state is still the one that was planned. For [`Access::Write`], first takes the lock.
+    /// Checks that the state is still the one that was planned, and otherwise fails with `RunError::Abandoned`, so that
+    /// the reconciler decides again. For [`Access::Write`], first takes the lock.
     pub(super) async fn verify(&mut self, session: &RunSession, access: Access) -> Result<(), RunError> {
         let Self::Unopened(state) = self else {
             return Ok(());
@@ -174,8 +180,9 @@ async fn read_under_lock(
     }
 }
 
-/// Returns `None` if the state is locked, needs recovery or cannot be read. Acquiring the lock then handles
-/// or reports that.
+/// Reads the state without the lock. Returns `None` if the state is locked, needs recovery, cannot be read, or
+/// conflicts with the state that the status records. The caller then takes the lock, which handles or reports each of
+/// these cases.
 async fn read_if_idle(session: &RunSession) -> Option<(Slot, Recovered)> {
     let slot = session.slot().ok()?;
     if !is_unlocked(session.client(), &slot).await.ok()? {

@@ -1,4 +1,8 @@
-//! Decides how long provider processes stay after a run. They hold memory and credentials, so another run must be likely.
+//! Decides how long provider processes stay alive after a run. They hold memory and credentials, so they stay only if
+//! another run is likely to use them.
+//!
+//! A *check* here is a periodic drift check. *Private* processes serve one Workspace, and *shared* processes serve the
+//! checks of several.
 
 use std::time::Duration;
 
@@ -7,15 +11,16 @@ use ashlar_controller_model::run::{
     result::{Outcome, RunError},
 };
 
-/// An apply that needs no approval, or another edit, often follows within this time. Processes also stay for a check that
-/// is due no later.
+/// The time within which another run often follows, such as an apply that needs no approval, or the plan of another
+/// edit. Processes also stay for the next check if the check interval is no longer than this.
 const SOON: Duration = Duration::from_secs(120);
-/// Covers the delay of a check, and the gaps between checks that became due together.
+/// Extra time for a check that starts late, and for the gaps between checks that became due together.
 const MARGIN: Duration = Duration::from_secs(10);
 
 pub(in crate::run) struct FinishedRun<'a> {
     pub(in crate::run) kind: RunKind,
     pub(in crate::run) outcome: &'a Result<Outcome, RunError>,
+    /// Set if the run was a check.
     pub(in crate::run) check: Option<Check>,
     /// Whether the next check will try shared processes.
     pub(in crate::run) shares_next: bool,
@@ -27,6 +32,7 @@ pub(in crate::run) fn of_private(run: &FinishedRun<'_>) -> Option<Duration> {
         return None;
     }
 
+    // An abandoned run became outdated before it changed anything, so the reconciler is likely to start it again.
     let is_repeated = matches!(run.outcome, Err(RunError::Abandoned));
     Some(match run.check {
         None => SOON,

@@ -8,7 +8,8 @@ use kube::Client;
 
 use crate::run::context::session::RunSession;
 
-/// The exports of a scope, which are in the namespace of its state. `keys` are those of the Workspace.
+/// The store for a scope's exports. It is in the same namespace as the Workspace's state: the Workspace's own, or the
+/// operator's once the state has been *relocated* out of a terminating namespace. `keys` are the Workspace's keys.
 pub fn store(client: &Client, keys: WorkspaceKeys, scope: &CheckScope) -> PlanStore {
     let workspace = &scope.workspace;
     let namespace = match &workspace.relocation {
@@ -28,8 +29,8 @@ fn of_run(session: &RunSession) -> PlanStore {
     let store = store(session.client(), session.env.keys.clone(), &scope);
     match &session.preview {
         Some(preview) => store.owned_by(preview.owner_reference()),
-        // With the Workspace as its owner, the garbage collector would delete the export before its check has run. The
-        // reconciler deletes it instead.
+        // If a deleted or relocated Workspace owned the export, the garbage collector would delete the export before
+        // its check has run. The export therefore has no owner, and the reconciler deletes it.
         None if scope.workspace.is_deleted || scope.workspace.relocation.is_some() => store.without_owner(),
         None => store,
     }
@@ -40,7 +41,7 @@ pub(in crate::run) async fn save(session: &RunSession, digest: &str, json: &[u8]
     saved.map_err(|diags| format_errors(&diags))
 }
 
-/// Deletes the scope's exports of other plans.
+/// Deletes all exports of the run's scope, except that of the plan with this digest.
 pub(in crate::run) async fn prune(session: &RunSession, digest: &str) {
     if let Err(diags) = of_run(session).retain(&[digest]).await {
         tracing::warn!(

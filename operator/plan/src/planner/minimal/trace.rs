@@ -31,8 +31,8 @@ struct Selector {
 }
 
 impl Selector {
-    /// Selects the instances of `module` that an expression in `instance` can refer to: those that have the same keys as
-    /// `instance` in the calls that both paths share.
+    /// Selects the instances of `module` that an expression in `instance` can refer to. The paths of both start with
+    /// some common module calls, possibly none. The selected instances have the keys of `instance` in those calls.
     ///
     /// For example, from `module.a[1].module.b[2]`, the instances of `module.a.module.c` are those in `module.a[1]`.
     fn near(instance: &ModuleInstance, module: &Module) -> Self {
@@ -112,7 +112,7 @@ struct Search<'s, 'w, 'a> {
     results: &'s WalkResults,
     /// The instances that have been reached so far.
     seen: HashMap<Node, HashSet<Selector>>,
-    /// The nodes whose edges without a computed index have been followed, and in which module instances.
+    /// The pairs of node and module instance for which `follow` has handled the edges that have no computed index.
     followed: HashSet<(Node, ModuleInstance)>,
     /// The reached instances whose dependencies have not been followed yet.
     pending: Vec<(Node, Selector)>,
@@ -171,7 +171,8 @@ impl Search<'_, '_, '_> {
             self.add_reference(node, from, reference, Some(*index));
         }
 
-        // A long `for_each` or `depends_on` is followed once for the block, not once for each of its instances.
+        // The remaining edges are the same for every instance of a block, so they are followed only once in each module
+        // instance that contains the block. This matters for a long `for_each` or `depends_on`.
         let scope = match node {
             Node::Call(module) if let Some(parent) = module.parent() => {
                 Selector::near(&from.module, &parent).module
@@ -186,7 +187,7 @@ impl Search<'_, '_, '_> {
             self.add_reference(node, from, reference, None);
         }
 
-        // A trigger also depends on its resource and on the previous trigger, which were added with the change.
+        // The other edges of a trigger lead to its resource and to the previous trigger. `add_change` has added both.
         if matches!(node, Node::Trigger(..)) {
             return;
         }
@@ -212,7 +213,8 @@ impl Search<'_, '_, '_> {
 
     /// The instances that a reference selects.
     ///
-    /// If its key matches no instance, it selects all of them: the key may be an attribute name, or need a conversion.
+    /// If the reference's key matches no instance, all instances are selected. Such a key may be an attribute name, or
+    /// may match only after a type conversion.
     fn select(
         &self,
         node: &Node,

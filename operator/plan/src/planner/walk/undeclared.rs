@@ -17,7 +17,7 @@ use crate::{
 };
 
 impl PlanWalk<'_, '_> {
-    /// Visits a resource that is imported into but not declared.
+    /// Visits a resource that is the target of an `import` block, but has no `resource` block.
     pub(super) async fn visit_undeclared(
         &self,
         resource: &ConfigResource,
@@ -39,14 +39,15 @@ impl PlanWalk<'_, '_> {
             return Ok(Diags::new());
         };
 
-        // The target counts as declared, so it cannot also be the source of a move.
+        // The import's target counts as a declared resource, so it cannot also be the source of a `moved` block.
         let addresses = self.engine.values.resource_addresses(resource).into_iter();
         records.extend(addresses.map(|(_, address)| Record::Expansion(address, Expansion::Single)));
         if self.inputs.generate.is_none() || self.options.mode == Mode::Destroy {
             return Err(imports::undeclared_error(import).into());
         }
 
-        // An undeclared resource with objects in the state is an orphan, and is not visited here.
+        // No target can be in the state already. An undeclared resource with objects in the state is an *orphan*, and
+        // is not visited here.
         let is_managed = |_: &ResourceInstance| false;
         let targets = imports::targets(
             self.engine,
@@ -93,7 +94,8 @@ impl PlanWalk<'_, '_> {
         };
         let (imported, mut diags) = instance.import(&*provider, importing).await?;
 
-        // The planned body needs no `provider` argument, because parsing it sets the provider directly.
+        // The block is generated twice. `written_body` is for the user's file, and may need a `provider` argument.
+        // `body` is planned, and needs none because `parse_block` sets the provider directly.
         let (value, kind) = config_source(&instance, &*provider, &imported).await?;
         let body = hcl::body(&schema.block, &value, kind, None);
         let provider_argument = provider_argument(address, provider_config);
@@ -103,6 +105,7 @@ impl PlanWalk<'_, '_> {
         records.push(Record::Generated(address.clone(), text.as_str().into()));
 
         let config = &parse_block(address, provider_config, &body)?;
+        // Diagnostics refer to the planned block, but must show the line numbers of the written one.
         let located = |diags| locate::in_block(diags, address, &block_text(address, &body), &text);
         let instance = Instance { config, ..instance };
         let triggered = Ok(false);

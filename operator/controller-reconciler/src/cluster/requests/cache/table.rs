@@ -26,7 +26,8 @@ const EMPTY_LIST: &[u8] = br#"{"metadata":{},"items":[]}"#;
 /// A resource, and a namespace or the empty string.
 pub(super) type WatchId = (String, String);
 
-/// The stored responses, and the versions that the watches have reported. A response is current if both agree.
+/// The stored responses, and the versions that the watches have reported. A stored response is current if it has the
+/// version that its watch expects.
 pub(super) struct Table {
     watches: HashMap<WatchId, Watch>,
     bodies: Cache<ApiPath, Stored, BySize>,
@@ -35,18 +36,19 @@ pub(super) struct Table {
 /// What the events of one watch have shown.
 #[derive(Default)]
 struct Watch {
-    /// Whether it has no selector, so that an object that it does not report does not exist.
+    /// Whether the watch has no selector. Only then does an unreported object certainly not exist.
     is_complete: bool,
     /// Whether its initial list has ended.
     is_listed: bool,
     has_failed: bool,
-    /// Increases with each list, which invalidates everything.
+    /// Increases each time the watch starts to list its objects, which invalidates all responses stored before.
     epoch: u64,
     /// Increases with each event and write, which invalidates the stored lists.
     changes: u64,
     /// The highest version in any event.
     newest: u64,
-    /// The lowest version that each object can have, by namespace and name. Objects that are not here do not exist.
+    /// The newest known version of each object, by namespace and name. If the watch is complete, an object that is not
+    /// here does not exist.
     versions: HashMap<(String, String), u64>,
 }
 
@@ -167,6 +169,7 @@ impl Table {
         watch.newest = watch.newest.max(version);
 
         let known = watch.versions.get(&key).copied().unwrap_or(0);
+        // If a newer version than the deleted one is known, the object has been created again, so it stays.
         if matches!(change, Change::Deleted(_)) && known <= version {
             watch.versions.remove(&key);
             let (namespace, name) = key;
@@ -208,6 +211,7 @@ impl Table {
             watch.changes += 1;
             self.bodies.remove(&path);
             if let Some(key) = object_key(&path) {
+                // The write may create the object, so `lookup` must no longer report it as absent.
                 watch.versions.entry(key).or_insert(watch.newest);
             }
         }
@@ -241,6 +245,7 @@ impl Table {
             // Discard the response if the watch has already reported a newer version or a deletion.
             let is_outdated = match watch.versions.get(&key) {
                 Some(known) => version < *known,
+                // The watch has passed this version and does not have the object, so the object counts as deleted.
                 None => version <= watch.newest,
             };
             if is_outdated {
@@ -267,7 +272,8 @@ impl Table {
         }
     }
 
-    /// The watch of the path's namespace, or else of the whole cluster, if its list has ended.
+    /// The watch of the path's namespace, or else that of the whole cluster. A watch counts only once its initial list
+    /// has ended.
     fn watch_of(&self, path: &ApiPath) -> Option<WatchId> {
         [&*path.namespace, ""]
             .map(|namespace| (path.resource.clone(), namespace.to_owned()))

@@ -1,6 +1,7 @@
-//! An *uncertain* change is one whose outcome is unknown after an interruption. It may have created a resource that the
-//! state lacks. An apply could create that resource again, so it needs approval. A deletion would lose the resource, so
-//! it waits.
+//! The rule for *uncertain* changes, whose outcome is unknown because a run was interrupted.
+//!
+//! Such a change may have created a resource that the state lacks. An apply could create that resource again, so the
+//! apply needs approval. Deleting the Workspace would leave the resource untracked, so the deletion waits.
 
 use ashlar_api::{ID_PLACEHOLDER, ObstacleEffect as Effect, PlanKind, Reason, Remover, SETTLED};
 use ashlar_controller_model::reporting::message::join_truncated;
@@ -10,18 +11,20 @@ use crate::workspace::{
     obstacles::obstacle::{Obstacle, Report, Stops},
 };
 
-/// How many addresses get commands, and how long they may be.
+/// The obstacle suggests `resolve` commands for at most this many addresses.
 const MAX_ADDRESSES: usize = 8;
+/// No command is suggested for a longer address.
 const MAX_ADDRESS_BYTES: usize = 512;
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let addresses = &observed.state.uncertain;
+    // `Task::Release` removes a deleted Workspace without a destroy, so this rule has nothing to stop.
     if addresses.is_empty() || observed.task() == Task::Release {
         return Vec::new();
     }
 
     let (effect, stops) = match observed.pending_plan() {
-        // An Operation is how a user resolves uncertain changes, so they do not stop its plan.
+        // A user resolves uncertain changes with an Operation, so the plan of an Operation must not be stopped.
         Some(plan) if plan.kind != PlanKind::Operation => (Effect::NeedsApproval, Stops::Gate),
         None if observed.deleting => (Effect::Deny, Stops::Release),
         _ => (Effect::NeedsApproval, Stops::Nothing),

@@ -1,9 +1,12 @@
-//! The paths at which a written file may be kept, and those that resources refer to. Pure.
+//! Decides at which paths a file that an apply wrote may be kept, and finds the paths that resources refer to. It does
+//! no I/O.
 //!
-//! A *kept* file is one that an apply wrote and that later runs receive, such as that of a `local_file`. It is kept
-//! only if the state *names* it, which means that a top-level attribute has its path or that of a directory above it.
-//! It must not replace a file of the source. A run receives only a part of the source, its *bundle*, so a path that the
-//! bundle lacks may still exist in the source.
+//! A *kept* file is one that an apply wrote and that later runs receive, such as that of a `local_file`. A file is kept
+//! only if the state *names* it: a top-level attribute of a resource has the path of the file, or of a directory above
+//! the file.
+//!
+//! A kept file must not replace a file of the source. A run receives only a part of the source, its *bundle*, so a path
+//! that the bundle lacks may still exist in the source.
 
 use std::{collections::BTreeSet, path::Path};
 
@@ -22,8 +25,10 @@ const MAX_PATH_BYTES: usize = 1024;
 /// Answers where a written file could conflict with the source of a bundle.
 pub(super) struct SourcePaths<'a> {
     bundle: &'a Bundle,
+    /// Describes which parts of the source the bundle has.
     view: Option<SourceView>,
-    /// The only configuration that the runner reads from the working directory.
+    /// The path of the dependency lock file, which is the only configuration file that the runner reads from the
+    /// working directory.
     lock_file: String,
 }
 
@@ -40,7 +45,8 @@ impl<'a> SourcePaths<'a> {
         Path::new(path).starts_with(&self.lock_file)
     }
 
-    /// Whether naming a directory keeps its contents. The root module and its parents also contain unrelated files.
+    /// Whether all files in the directory `path` are kept if the state names it. That is not so for the root module's
+    /// directory and its parents, because they also contain unrelated files.
     pub(super) fn is_kept_whole(&self, path: &str) -> bool {
         !prefix(&self.bundle.root).starts_with(&prefix(path))
     }
@@ -64,7 +70,8 @@ impl<'a> SourcePaths<'a> {
 
 /// The top-level attribute values in a state that could be paths, relative to the source.
 ///
-/// An absolute path counts only if it is below the working directory `top`.
+/// A relative value is resolved against `root`, the root module's directory. An absolute value counts only if it is
+/// below the working directory `top`.
 pub(super) fn named_in(state: &State, root: &str, top: Option<&Path>) -> BTreeSet<String> {
     let objects = state.objects();
     objects

@@ -1,12 +1,12 @@
 //! Masks the values of resources, outputs and actions.
 //!
-//! A part that is marked in one section, or on one side of a change, is masked in all, because the values are
-//! often equal.
-//!
 //! The JSON plan for checks can list one object in several *sections*, such as `resource_changes` and `prior_state`.
-//! Each occurrence is an [`Entry`], and its *sides* are its values, such as `before` and `after`. A part is *marked* if
-//! the plan flags it as sensitive. [`Objects::collect`] first gathers the marks from all entries, and [`Objects::mask`]
-//! then masks each entry.
+//! Each occurrence is an [`Entry`], and its *sides* are its values, such as `before` and `after`. A part of a value is
+//! *marked* if the plan flags it as sensitive.
+//!
+//! The sides and entries of one object often have equal values, so a part that is marked in one of them is masked in
+//! all of them. [`Objects::collect`] first gathers the marks from all entries, and [`Objects::mask`] then masks each
+//! entry.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -35,7 +35,8 @@ struct Object {
 }
 
 impl Objects {
-    /// Finds the marked parts of each object in all of its entries. Also adds their values to `collector`.
+    /// Finds the marked parts of each object in all of its entries. Also adds the marked values to `collector`, so that
+    /// their copies elsewhere in the plan are masked too.
     pub(super) fn collect(entries: &[Entry<'_>], collector: &mut Collector) -> Self {
         let mut objects = BTreeMap::<String, Object>::new();
         for entry in entries {
@@ -52,11 +53,12 @@ impl Objects {
                 }
 
                 let object = objects.entry(entry.id.clone()).or_default();
-                // A sensitive output often contains a whole resource, whose other attributes are public.
+                // A sensitive output often contains a whole resource, including its public attributes. The value of an
+                // output therefore counts as a secret only if it is a string.
                 if !entry.is_output() || value.is_string() {
                     object.add_secrets(value, &marked, collector);
                 }
-                // `cloudinit_config` returns its marked arguments compressed, and without a mark.
+                // `cloudinit_config` returns a compressed copy of its marked arguments in an unmarked attribute.
                 if !object.secrets.is_empty() {
                     add_compressed(value, entry.shape, collector);
                 }
@@ -89,7 +91,7 @@ impl Objects {
             mask.apply(body.get_mut(side.unknown), collapse);
             mask.set_flags(&mut body[side.sensitive]);
             elements(body, "replace_paths").for_each(|path| shorten(path, mask));
-            // The type of an object has its keys.
+            // The type of an output would reveal the keys of a masked object.
             if kind == Kind::Output && mask.is_whole {
                 body["type"] = "string".into();
             }
@@ -109,7 +111,7 @@ impl Object {
         };
         let mask = secrets.find(flagged, entry.shape, &self.marked, &self.secrets);
 
-        // An output has only one flag.
+        // An output has one sensitivity flag for its whole value, so it cannot be masked in part.
         if entry.is_output() && !mask.is_empty() {
             Mask::whole()
         } else {
@@ -117,6 +119,8 @@ impl Object {
         }
     }
 
+    /// Records the marked parts of `value` as secrets, in this object and in `collector`. Skips blank values and
+    /// booleans.
     fn add_secrets(&mut self, value: &Json, marked: &Mask, collector: &mut Collector) {
         if !marked.is_whole {
             for (key, part) in marked.parts() {
@@ -129,7 +133,7 @@ impl Object {
     }
 }
 
-/// Adds the computed attributes of an object that contain gzip data.
+/// Adds to `collector` each computed attribute of an object that contains gzip data.
 fn add_compressed(object: &Json, shape: Shape<'_>, collector: &mut Collector) {
     for (name, attribute) in children(object) {
         if matches!(shape.child(&name), Shape::Computed)
@@ -148,7 +152,8 @@ fn shorten(path: &mut Json, mut mask: &Mask) {
             return;
         }
 
-        // The step into a set is the element itself.
+        // In a path, the step into a set is the element's value, whereas a mask has the element's index. A step that
+        // the mask lacks may therefore be a masked element if the mask has numeric keys.
         let is_element = |key: &str| {
             mask.child(key).is_empty() && mask.parts().any(|(part, _)| part.parse::<usize>().is_ok())
         };
