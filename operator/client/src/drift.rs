@@ -23,7 +23,8 @@ pub fn pending(workspace: &Workspace) -> Option<&DriftStatus> {
     StatusView::of(workspace).pending_drift()
 }
 
-/// Returns the groups, most resources first, and the number of resources that no status lists.
+/// Returns the groups, those with the most resources first. Also returns the number of drifted resources that are in no
+/// group, because a status counts them but does not list them.
 pub fn group<'a>(
     drifts: impl IntoIterator<Item = (&'a WorkspaceKey, &'a DriftStatus)>,
 ) -> (Vec<Group<'a>>, usize) {

@@ -41,7 +41,8 @@ pub(crate) fn of_path(path: &Path) -> Selector {
     path.0.iter().map(key).collect()
 }
 
-/// The selected parts, in containers that retain the keys and marks around them.
+/// Returns the selected parts of `value`. A key unwraps one element, whereas `None` keeps the container and selects
+/// within each element. The result retains the marks of the containers on the way.
 pub(crate) fn select(value: &Value, selector: &[Key]) -> Value {
     let Some((key, rest)) = selector.split_first() else {
         return value.clone();

@@ -58,8 +58,8 @@ pub enum Veto {
     Rule,
     /// A PlanPolicy could not be evaluated.
     InconclusivePolicy,
-    /// The check of a `Deny` rule has no result. Under a `RequireApproval` rule, an obstacle with the same reason only needs
-    /// an approval, so the obstacle's effect decides.
+    /// The check of a `Deny` rule has no result. The check of a `RequireApproval` rule reports the same reason, but
+    /// only makes the plan need approval. To distinguish the two, read the obstacle's `effect`.
     InconclusiveCheck,
     /// An approver rejected the plan.
     Rejection,
@@ -74,7 +74,7 @@ pub enum Wait {
     PlanOnly,
     /// A dependency, which has yet to become ready.
     Dependency,
-    /// Its dependents, which a user must delete or edit before the destroy.
+    /// The Workspaces that depend on this one. A user must delete or edit them before the destroy.
     Dependents,
     /// The next plan, because the last one deferred changes.
     NextRound,
@@ -92,7 +92,8 @@ pub struct FailureClass {
 }
 
 impl FailureClass {
-    /// A Notifier stores a set of IDs in 32 bits, and uses the highest bit for another purpose.
+    /// The exclusive upper limit of an ID. A Notifier stores a set of IDs in 32 bits, and uses the highest bit for
+    /// another purpose.
     pub const ID_LIMIT: u32 = 31;
 }
 

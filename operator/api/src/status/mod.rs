@@ -89,7 +89,8 @@ pub struct WorkspaceStatus {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub approval: Option<ApprovalStatus>,
     /// Changes that need approval under every policy. A hold ends when its change is applied, or when a refreshed and
-    /// complete plan in `Manage` mode lacks it. That of a rejected preview outlasts such a plan.
+    /// complete plan in `Manage` mode no longer has the change. Such a plan does not end the hold of a rejected
+    /// preview.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub holds: Vec<Hold>,
@@ -114,8 +115,9 @@ pub struct WorkspaceStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub requesters: Vec<String>,
-    /// Direct and indirect dependencies that the resources may use, as `NAMESPACE/NAME`. Their destroys wait for this Workspace.
-    /// An entry is removed when a plan without it is applied or has no changes.
+    /// Workspaces that the resources may depend on, directly or indirectly, as `NAMESPACE/NAME`. Their destroys wait
+    /// for this Workspace. An entry is removed when a plan that no longer uses the dependency is applied or has no
+    /// changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dependencies: Vec<String>,
     /// Run in progress, or the last run if it left uncertain changes. Otherwise absent.
@@ -167,7 +169,8 @@ pub struct WorkspaceStatus {
     /// Latest revision of the source for which a complete plan was applied or empty. Present only with `spec.pullRequests`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_revision: Option<String>,
-    /// Hash of the source and variables behind `syncedInputs`, without the outputs of other Workspaces.
+    /// Hash of the source and variables when the infrastructure was last up to date. Unlike `syncedInputs`, it omits
+    /// the outputs of other Workspaces.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_edits: Option<String>,
     /// Digests of the last 10 plans whose apply started, newest first. Their approvals are consumed, even if the state

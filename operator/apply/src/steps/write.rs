@@ -35,6 +35,7 @@ impl ApplyContext<'_> {
         let writer = &self.state_writer;
         let address = &change.address;
         let has_current = || writer.object(address, None).is_some();
+        // Moves the object within its instance. `from` and `to` are deposed keys, or `None` for the current object.
         let relocate =
             |from, to| writer.relocate(address, from, to, &change.provider, Effects::of(&*provider));
 
@@ -95,7 +96,8 @@ impl ApplyContext<'_> {
         let is_unchanged = !creates && ops::equal(&before, &after).as_bool() == Some(true);
         let is_no_op = write.actual.action == Action::NoOp;
 
-        // Dropping the reporter reports a failure, so it is held until the provisioners have run.
+        // `progress` reports the change to the user. Dropping it before `completed` reports a failure, so it is held
+        // until the provisioners have run.
         let mut progress = None;
         let decoded = if is_no_op || is_unchanged {
             self.update_metadata(write)?

@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-/// The key of the ticket in an attempt's Secret.
+/// The entry that holds the ticket in the Secret of an *attempt*, which is one Job of a check.
 pub const TICKET_KEY: &str = "ticket";
 pub(super) const PATH: &str = "/checks/v1/plan";
 /// The purposes of the two encrypted messages.
@@ -117,12 +117,14 @@ impl Redemption {
         })
     }
 
+    /// Whether the request was created with `ticket`, which is the content of a Secret's `TICKET_KEY`.
     pub(super) fn is_for(&self, ticket: &[u8]) -> bool {
         serde_json::from_slice::<Ticket>(ticket).is_ok_and(|ticket| ticket.claims == self.claims_text)
     }
 }
 
 fn derive_keys(key: &OperatorKey, claims: &str) -> WorkspaceKeys {
-    // This is not a valid UID, so no Workspace has the same keys.
+    // A Workspace's keys are derived from its UID in the same way. This text is not a valid UID, so no Workspace has
+    // the keys of a ticket.
     key.workspace(&format!("check ticket {claims}"))
 }

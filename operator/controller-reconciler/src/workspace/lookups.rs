@@ -31,8 +31,9 @@ const MIN_POLL_SECONDS: u64 = 30;
 /// The part of the interval over which the first polls after a restart are spread.
 const RESTART_SPREAD: f64 = 0.9;
 
-/// The value of `ashlar.dev/check-source` for all Workspaces of a push. The time makes it unique, so reading
-/// it proves that the push has happened.
+/// The value of `ashlar.dev/check-source` for all Workspaces that a push affects. `event` identifies the webhook's
+/// report of the push. The time makes the value unique, so a process that reads it knows that this push has already
+/// happened.
 pub fn push_request(event: &str, now: Timestamp) -> String {
     format!("{PUSH_PREFIX}{event}-{}", now.as_nanosecond())
 }
@@ -59,9 +60,10 @@ pub(super) struct Lookups {
     generation: Option<i64>,
     /// A hash of the source's URL and reference.
     source: Hash,
-    /// All Workspaces of the source poll at multiples of their interval from this time.
+    /// The start of the poll schedule: polls are due at multiples of the interval from this time. Workspaces with the
+    /// same source have the same origin, so that their polls coincide.
     origin: Timestamp,
-    /// A hash of the namespace and of the annotation `ashlar.dev/check-source`.
+    /// A hash of the namespace and of the *request*, which is the value of the annotation `ashlar.dev/check-source`.
     request: Hash,
     /// If the request is a push, when this process first read it from any Workspace.
     pushed_at: Option<Instant>,
@@ -75,7 +77,8 @@ pub(super) struct Lookups {
     has_own_event: bool,
     /// Whether the last fetch could use a lookup from before its start.
     pub(super) was_shared: bool,
-    /// The start of that fetch, if the next poll counts from it.
+    /// The start of the last fetch, if the next poll counts from it. If `None`, the next poll counts from
+    /// `finished_at`.
     started_at: Option<Timestamp>,
     /// The end of the last fetch.
     pub(super) finished_at: Timestamp,
@@ -99,7 +102,7 @@ impl Lookups {
         }
     }
 
-    /// Notes the edits and requests in a Workspace that was read before `instant`. `others` belong to all
+    /// Notes the edits and requests in a Workspace that was read before `instant`. `others` has the `Lookups` of all
     /// other Workspaces.
     pub(super) fn note_object<'a>(
         &mut self,
@@ -129,7 +132,7 @@ impl Lookups {
         self.request = request;
 
         if annotation.is_some_and(|text| text.starts_with(PUSH_PREFIX)) {
-            // A push counts from when the first of its Workspaces was read.
+            // A push annotates many Workspaces. It counts from when this process read the first of them.
             let peer = others.find(|other| other.request == request);
             self.pushed_at = peer.and_then(|peer| peer.pushed_at).or(Some(instant));
         } else {
@@ -186,16 +189,16 @@ impl Lookups {
         }
     }
 
-    /// Starts a fetch, and returns the time after which its lookup must begin. `interval` is `None` if the
-    /// lookup must be a new one.
+    /// Notes the start of a fetch, and returns the time after which its lookup must begin. `interval` is the source's
+    /// poll interval, or `None` if the fetch must not share a lookup.
     pub(super) fn start(&mut self, interval: Option<Duration>, (instant, now): Now) -> Instant {
         let has_own_event = std::mem::take(&mut self.has_own_event);
         let interval = if has_own_event { None } else { interval };
         self.was_shared = interval.is_some();
 
-        // The next poll normally counts from the start of this fetch, so a poll that becomes due during the fetch
-        // follows it. That must not happen twice in a row, or a slow server would cause endless fetches and prevent all
-        // plans.
+        // The next poll normally counts from the start of this fetch. If a poll becomes due during the fetch, another
+        // fetch therefore follows immediately. With a slow server, that would repeat endlessly and prevent all plans.
+        // So if this fetch already became due during the previous one, the next poll counts from its end.
         let is_on_schedule = interval.is_some_and(|interval| self.next_poll(interval) > self.finished_at);
         self.started_at = is_on_schedule.then_some(now);
 

@@ -33,7 +33,8 @@ pub struct Mirrors {
     pub cache: Cache,
 }
 
-/// The directory of a package, with its guard if it is in the cache.
+/// The directory and the hashes of an unpacked package. If the directory is in the cache, `in_use` protects it from
+/// eviction.
 #[derive(Clone, Debug)]
 pub(crate) struct PackageFiles {
     pub(crate) dir: PathBuf,

@@ -1,7 +1,10 @@
-//! Kills the descendants of the supervisor, and waits until the kernel reports that none remains.
+//! Kills the descendants of this process, which supervises a provider, and waits until the kernel reports that none
+//! remains.
 //!
-//! Killing processes from a list is a race, because each can fork before its turn. A [`SignalScope`] or a cgroup stops
-//! all forking in one step. Without either, rounds of listing and killing repeat for as long as a descendant exists.
+//! Killing processes from a list is a race, because each can fork before its turn. A cgroup avoids the race, because
+//! the kernel kills all of its members in one step. So does a [`SignalScope`], which confines `kill(-1)` to the
+//! descendants. Without either, this module repeats *rounds* until no descendant remains. Each round lists, kills and
+//! reaps the children.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +17,7 @@ use crate::sandbox::{cgroup::Cgroup, os::SignalScope, process_tree::children};
 
 /// The time after which the remaining descendants are reported.
 const REPORT_AFTER: Duration = Duration::from_secs(10);
-/// The pause after a round in which no process exited, before and after that report.
+/// The pause after a round in which no process exited. `LONG_PAUSE` replaces it once `REPORT_AFTER` has passed.
 const SHORT_PAUSE: Duration = Duration::from_millis(1);
 const LONG_PAUSE: Duration = Duration::from_millis(100);
 
@@ -45,8 +48,10 @@ pub(super) fn kill_all(scope: Option<&SignalScope>, cgroup: &Cgroup, report: imp
     }
 }
 
-/// Kills the children and the process groups that they lead, and returns the number of children. The kernel cannot reuse
-/// their IDs, because only this thread reaps them. Their own children are adopted, and killed in the next round.
+/// Kills the children and the process groups that they lead, and returns the number of children.
+///
+/// A listed ID cannot belong to another process by now, because only this thread reaps children. This process adopts
+/// the grandchildren, and kills them in the next round.
 fn kill_children() -> usize {
     let children = children(std::process::id());
     // Signal the newest children first. The older ones are mostly zombies, and a program that keeps forking and exiting

@@ -78,7 +78,7 @@ pub struct WarmPool {
     /// The number of evicted processes that have not exited yet.
     stopping: Arc<AtomicUsize>,
     pub(crate) metrics: PoolMetrics,
-    /// The processes that shared checks are using at the moment.
+    /// The processes that the checks of a group of Workspaces are sharing at the moment.
     pub(crate) shared: SharedLeases,
     /// The validation results of periodic checks, which outlive their processes.
     pub(crate) history: ValidationHistory,
@@ -122,7 +122,8 @@ impl WarmPool {
         Some(taken.process)
     }
 
-    /// Returns the cached validation results for a key, whatever its configuration.
+    /// Returns the cached validation results of an idle process whose key equals `key`, apart from the provider
+    /// configuration.
     pub(crate) fn validations(&self, key: &PoolKey) -> Option<Arc<ValidationCache>> {
         let entries = self.entries.lock();
         let mut processes = entries.iter().map(|entry| &entry.process);
@@ -154,9 +155,9 @@ impl WarmPool {
     /// Adds a process whose calls all succeeded.
     pub(crate) fn put(self: &Arc<Self>, process: PooledProcess) {
         process.redaction.mute();
-        // The admission is the process's entry in the memory gate, and shows waiting starts that a run may still free
-        // memory. Hold it until the process is in the pool and can be reclaimed. If it were released earlier, a waiting
-        // start could conclude that no memory can be freed.
+        // The *admission* is the process's reservation of memory. While it exists, providers that wait to start know
+        // that a run may still free memory. Hold it until the process is in the pool and can be reclaimed. Otherwise, a
+        // waiting provider could conclude that no memory can be freed.
         let _admission = process.plugin.take_admission();
 
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
@@ -180,7 +181,8 @@ impl WarmPool {
         }
     }
 
-    /// Evicts the tenant's processes that were started with other files or variables than its new run has.
+    /// Evicts the tenant's processes that its new run cannot reuse, because they were started with other files or
+    /// environment variables. `launch` is the digest of the run's own.
     pub(crate) fn begin_run(self: &Arc<Self>, tenant: &str, launch: &[u8; 32]) {
         self.evict_where(StopReason::Tenant, |entry| {
             &*entry.key.tenant == tenant && entry.key.launch != *launch

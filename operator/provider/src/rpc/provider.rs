@@ -42,7 +42,8 @@ fn or_empty<T: Default>(result: ValueResult<T>) -> ProviderResponse<T> {
 }
 
 impl Plugin {
-    /// Fails if this is an exclusive sidecar to which the run has already given another configuration.
+    /// Records the run's configuration of an *exclusive* sidecar, which supports only one configuration at a time.
+    /// Fails if the run has already given the sidecar a different one. Does nothing for other providers.
     async fn claim_sidecar(&self, config: &Value) -> CallResult<()> {
         let Some(attached) = self
             .attached
@@ -204,8 +205,8 @@ impl Provider for Plugin {
     async fn close(&self) {
         match &self.attached {
             None => {
-                // Hold the memory admission until the process has exited, so that providers that wait to start still
-                // see that this run is about to free memory.
+                // The *admission* is the process's reservation of memory. Hold it until the process has exited, so that
+                // providers that wait to start still see that this run is about to free memory.
                 let _admission = self.take_admission();
                 self.client.close().await;
             }

@@ -26,8 +26,9 @@ use super::{
 /// Maximum number of schemas in memory.
 const MAX_LOADED: usize = 64;
 
-/// A cache of packed schemas in another process, such as the operator's cache for a run in a Job. `digest` is the
-/// hexadecimal SHA-256 of a provider's executable.
+/// A cache of schemas in another process, such as the operator's cache for a run in a Job. The schemas are *packed*,
+/// which means that they have the format of the cache files. `digest` is the hexadecimal SHA-256 of a provider's
+/// executable.
 ///
 /// An implementation must authenticate what it returns. It ignores failures, because a schema can be requested again.
 #[async_trait]
@@ -44,7 +45,8 @@ pub trait UpstreamSchemas: Send + Sync {
 pub struct SchemaCache {
     /// The schemas in memory.
     loaded: Mutex<HashMap<BinaryId, Arc<LoadedSchema>>>,
-    /// The schemas of processes with a tenant's environment. Each lasts only while a process or a run uses it.
+    /// The schemas that providers have reported in a tenant's own environment. They are not shared, because the
+    /// environment can make a required argument optional. Each lasts only while a process or a run uses it.
     private: Mutex<HashMap<[u8; 32], Weak<ProviderSchema>>>,
     pub(super) directory: Option<PathBuf>,
     upstream: OnceLock<Arc<dyn UpstreamSchemas>>,
@@ -142,8 +144,8 @@ impl SchemaCache {
         all.entry(id.clone()).or_insert(loaded).clone()
     }
 
-    /// Stores a schema in memory. Also writes its packed form to disk and offers it to the upstream cache, unless the binary
-    /// no longer has its expected digest.
+    /// Stores a schema in memory. Also writes its packed form to disk and offers it to the upstream cache, unless the
+    /// binary no longer has its expected digest. `digest` is the function that hashes the binary for that check.
     pub(crate) async fn put(
         &self,
         binary: &Binary,

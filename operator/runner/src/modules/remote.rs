@@ -1,7 +1,8 @@
 //! Resolves remote modules, and the local modules inside their packages, for both the CLI and the operator.
 //!
-//! `path.module` is where Terraform would install the module, below `.terraform/modules/CALL`. The caller makes the
-//! package's files available there: the CLI copies them, and the operator adds them to the run's bundle.
+//! `path.module` is where Terraform would install the module, below `.terraform/modules/CALL`. The user of this
+//! resolver makes the package's files available there: the CLI copies them, and the operator adds them to the run's
+//! bundle of files.
 //!
 //! A *package* is the download of a remote source, and can contain several modules. A *pin* records which revision of
 //! it a run used. An *adopted* package is one that `terraform init` installed, and that the CLI reads in place.
@@ -87,7 +88,8 @@ impl RemoteModules {
         let version = request.version;
         let pin = self.select_pin(request);
 
-        // `module` can return the cached content that has the pin's digest, whereas `download_module` does not look for it.
+        // `Fetcher::module` may return cached content that has the pin's digest. That is not safe for an untrusted pin,
+        // so such a pin goes to `Fetcher::download_module`, which does not look the digest up.
         if pin.is_none_or(|pin| self.is_trusted(pin)) {
             fetcher.module(source, version, keyring, pin, on_download).await
         } else {
@@ -144,8 +146,8 @@ impl RemoteModules {
         module
     }
 
-    /// Records a package that `terraform init` installed. It has no digest. As for a local module, the plan still covers its
-    /// configuration and the files that functions read.
+    /// Records a package that `terraform init` installed. Its pin has no digest. The plan still covers the package's
+    /// configuration and the files that functions read, as it does for a local module.
     pub(super) fn add_adopted(&mut self, request: &ModuleRequest<'_>, version: Option<String>) {
         let pin = PackagePin {
             source: package_name(request.source),
@@ -156,8 +158,11 @@ impl RemoteModules {
         self.adopted.insert(request.path.clone(), pin);
     }
 
-    /// Reads a module with the local source `path` from its caller's package, which the path must not leave.
-    /// Returns `None` if the caller is not part of a downloaded package, so that the module is read from disk.
+    /// Reads a module with the local source `path` from the package of the calling module. The path must not leave that
+    /// package.
+    ///
+    /// Returns `None` if the calling module is not part of a downloaded package. The module must then be read from
+    /// disk.
     pub fn find_local(
         &self,
         request: &ModuleRequest<'_>,

@@ -15,7 +15,8 @@ struct ListSyntax {
     closer: Kind,
     /// Whether line breaks separate items.
     newlines: Newlines,
-    /// Whether an invalid separator is consumed, and reported even during recovery.
+    /// Whether an invalid separator is consumed and always reported. Otherwise it stays in the input, and is not
+    /// reported while the parser recovers from an earlier error.
     consumes_invalid_separator: bool,
     missing_separator: Message<'static>,
     /// The summary for input that ends inside the list.
@@ -135,7 +136,8 @@ impl Parser<'_> {
         self.node(kind, open, close)
     }
 
-    /// Appends an expression to `items`, even an invalid one.
+    /// Parses an expression and appends it to `items`, even if it is invalid. Fails if an error in it has left the
+    /// parser at an unreliable position.
     fn element(&mut self, items: &mut Vec<Expr>) -> Parsed<()> {
         let mark = self.mark();
         items.push(self.expr());

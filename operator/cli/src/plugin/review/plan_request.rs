@@ -12,8 +12,8 @@ use kube::ResourceExt;
 
 use crate::plugin::cluster::EDIT_TIMEOUT;
 
-/// How long to wait for the source to be fetched, if an obstacle may prevent the plan. The status does not show whether a
-/// fetch is running.
+/// How long to wait for a requested plan while an obstacle may prevent it and the source has not been fetched for the
+/// request. The status does not show whether that fetch is running, so the wait needs a limit.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The value of a reconcile request that no plan has handled.
@@ -29,8 +29,8 @@ pub(super) fn unhandled(workspace: &Workspace) -> Option<&String> {
         .find(|value| !handled.contains(&Some(*value)))
 }
 
-/// Whether a requested plan is still likely to start, after the command has waited for this long. `Ready` does not change
-/// until the plan starts, so this is an estimate.
+/// Whether a requested plan is still likely to start. `waited` is how long the command has waited so far. The result is
+/// an estimate, because the `Ready` condition does not change until the plan starts.
 pub(super) fn is_plan_expected(workspace: &Workspace, waited: Duration) -> bool {
     let view = StatusView::of(workspace);
     let (Some(request), Some(class)) = (unhandled(workspace), view.current_class()) else {

@@ -1,9 +1,12 @@
 //! The sections of a comment that list the changes. Only a detailed comment shows their attributes.
 //!
-//! A *row* is one list item, which combines similar changes across Workspaces, and an *outlier* is a change that is
-//! unlike the others of its resource block. The rows come from each Workspace's *extract*, the bounded part of its
-//! diff. If an extract is missing or incomplete, the Workspace's *entry* in the PullRequest's status still lists its
-//! destructions.
+//! - A *row* is one list item, which combines similar changes across Workspaces.
+//! - An *outlier* is a change that is unlike the others of its resource block. Its *unusual lines* are the lines of its
+//!   diff that set it apart.
+//! - An *extract* is the part of a Workspace's diff that fits a size limit. It combines similar changes into *groups*,
+//!   from which the rows are built.
+//! - An *entry* is a Workspace's record in the PullRequest's status. It lists the Workspace's destructions, even if the
+//!   extract is missing or incomplete.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +22,8 @@ use super::{
     tally::destroys,
 };
 
-/// A Workspace with more rows of destructions gets one item, so that it does not displace the others.
+/// If a Workspace has more groups of destructions than this, one summary replaces their rows, so that they do not
+/// displace those of other Workspaces.
 const MAX_DESTRUCTIONS: usize = 20;
 const MAX_OUTLIERS: usize = 5;
 const MAX_UNUSUAL_LINES: usize = 3;
@@ -33,7 +37,7 @@ pub(super) struct ChangeSections {
     pub(super) others: [Section; 3],
 }
 
-/// Divides `rows`, which are in the order of `rows::rows`, among the sections.
+/// Divides `rows` among the sections. They must be in the order of `rows::rows`: destructions, outliers, then the rest.
 pub(super) fn sections(
     entries: &[&WorkspacePreview],
     extracts: &Extracts,
@@ -58,6 +62,8 @@ pub(super) fn sections(
             incomplete.insert(entry.name.as_str());
         }
     }
+
+    // Omit a destructive row if all of its Workspaces have a summary, unless the row is an outlier.
     let covered: BTreeSet<_> = summarized.iter().map(|entry| entry.name.as_str()).collect();
     let destructive = destructive
         .iter()
@@ -96,7 +102,7 @@ fn lists_destructions(extract: &Extract, entry: &WorkspacePreview) -> bool {
     counts.len() <= MAX_DESTRUCTIONS && counts.iter().sum::<usize>() >= destroys(entry)
 }
 
-/// The destructions as the status lists them.
+/// The list items that summarize the destructions of `entries`. Workspaces with the same destructions share an item.
 fn summaries(entries: &[&WorkspacePreview]) -> Vec<String> {
     let keyed = entries
         .iter()

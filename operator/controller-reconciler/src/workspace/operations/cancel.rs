@@ -33,7 +33,8 @@ const STOPPING: &str = "Waiting for the provider operations in progress to finis
 /// A run that is in progress and can be cancelled.
 struct ActiveRun {
     stopped: Stopped,
-    /// `None` if the run is elsewhere, and the status does not name it.
+    /// The name of the Run object. `None` if another replica or a Job executes the run, and the status does not name
+    /// it.
     name: Option<String>,
 }
 
@@ -81,7 +82,8 @@ pub(super) async fn carry_out(
     Ok(Some(Transition::new(Running, STOPPING)))
 }
 
-/// This replica's `run` if it can be cancelled. Without a `run`, the run of the replica or Job that holds the lock.
+/// The run that a cancellation would stop. That is this replica's `run`, unless it has finished or cannot be cancelled.
+/// If this replica has no run, it is the run of the replica or Job that holds the state lock.
 async fn active_run(
     context: &Context,
     workspace: &Workspace,
@@ -110,7 +112,8 @@ fn target(active: Option<ActiveRun>, wanted: &Option<String>, status: &Workspace
         return active.filter(|run| run.name == *wanted).map(|run| run.stopped);
     }
 
-    // The apply failed before its first change, and awaits a retry.
+    // A failure together with an unused approval means that the apply failed before its first change. Its retry can be
+    // cancelled like a running apply.
     let awaits_retry = has_passed_gate(status) && status.last_failure.is_some();
     match active.map(|run| run.stopped) {
         None | Some(Stopped::Other) if awaits_retry => Some(Stopped::Apply),
@@ -132,7 +135,8 @@ fn has_passed_gate(status: &WorkspaceStatus) -> bool {
     is_unspent && has_passed
 }
 
-/// The result of a cancellation. It succeeds once the status records the backoff that prevents an immediate retry.
+/// The result of a cancellation that is running, or `None` if there is none yet. The cancellation succeeds once the run
+/// has released the lock, and the status records a `Cancelled` failure, which delays the retry.
 async fn conclusion(
     context: &Context,
     workspace: &Workspace,
@@ -144,8 +148,9 @@ async fn conclusion(
             return Ok(None);
         };
 
-        // A run that cannot be cancelled falls through to the test below. After such a run, for example one that stored
-        // the holds, the status may not change, so no later reconcile would conclude the Operation.
+        // Ignore a finished run of a kind that cannot be cancelled, such as one that stored the holds, and check the
+        // status below. Returning `None` here could leave the Operation running: such a run may not change the status,
+        // so no further reconcile would follow.
         if let Some(stopped) = stopped_by(run.info.kind) {
             let is_too_late = result.outcome.is_ok();
             return Ok(is_too_late.then(|| too_late(stopped)));

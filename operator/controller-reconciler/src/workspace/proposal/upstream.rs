@@ -38,7 +38,8 @@ impl Upstream {
         let local = peers.iter().filter(|peer| peer.key.namespace == namespace);
         let names = local.map(|peer| peer.key.name.clone()).collect();
 
-        // The current revisions do not matter, because each peer fetches the merge unless it is suspended.
+        // Keep only the peers that are suspended or not ready. A peer that is merely at another revision does not block
+        // the Workspace, because that peer will fetch the merge too.
         for peer in peers.iter_mut().filter(|peer| peer.is_suspended) {
             peer.not_ready_reason = Some("is suspended".to_owned());
         }
@@ -59,8 +60,8 @@ impl Upstream {
         }
     }
 
-    /// A key by which to sort the forecasts of a pull request. A Workspace has a higher rank than each dependency whose
-    /// forecast its own forecast uses.
+    /// A key by which to sort the forecasts of a pull request, so that a Workspace comes after its peers, whose
+    /// forecasts it uses. The number of peers gives that order, because the peers of a peer are counted too.
     pub fn rank(&self) -> usize {
         self.peers.len()
     }

@@ -104,7 +104,7 @@ pub(crate) enum Contents {
 /// What administrators and reviewers have decided.
 pub(crate) struct Decisions {
     pub(super) policies: Result<Policies, String>,
-    /// The PlanApprovals of the pending plan, and of the earlier ones that are not completely applied.
+    /// The PlanApprovals of the pending plan, and those of earlier plans that are not completely applied.
     pub(super) reviews: Result<Vec<Review>, String>,
     pub(super) merged: MergedRequests,
 }
@@ -132,8 +132,11 @@ pub(super) fn has_finalizer(workspace: &Workspace) -> bool {
 pub(super) enum Uncached {
     Nothing,
     All,
-    /// Like `All`, and the shared lists of Applications and Kustomizations must be recent. The state is read from the cache unless
-    /// the run is a Job, because a run of this process has just read it under its lock.
+    /// The reads that confirm an apply. This is like `All`, with two differences:
+    ///
+    /// - The lists of Argo CD Applications and Flux Kustomizations, which all Workspaces share, must be recent.
+    /// - The state comes from the cache unless `is_job` is set, because a run of this process has just read the state
+    ///   under its lock.
     Confirmation {
         is_job: bool,
     },
@@ -191,7 +194,8 @@ pub(super) async fn read_snapshot<'a>(
         .await
     };
 
-    // Deleting an Operation withdraws it, so its apply is not confirmed from the cache.
+    // Deleting an Operation withdraws it, and the cache may not show the deletion yet. So if the pending plan is an
+    // Operation's, `uncached` also applies to the list of Operations.
     let is_operation =
         pending_plan(&workspace, run.as_ref()).is_some_and(|plan| plan.kind == PlanKind::Operation);
     let client = if is_operation {
@@ -201,13 +205,14 @@ pub(super) async fn read_snapshot<'a>(
     };
     let operations = context.operations.list(client, &reference).await;
 
-    // A replica that has lost a Workspace completes its run and reports the result, but starts nothing more. During a
-    // shutdown, an active Job is not cancelled, because it does not depend on this process.
+    // A replica has *lost* a Workspace if it no longer owns it. It completes its run and reports the result, but starts
+    // nothing more. During a shutdown, an active Job is not cancelled, because it does not depend on this process.
     let is_lost =
         !is_running && run.is_some() && !context.ownership.owns(&reference.namespace, &reference.name);
     let is_running_as_job = is_running && run.as_ref().is_some_and(|run| run.is_job);
     let draining = is_lost || (context.draining.load(Ordering::SeqCst) && !is_running_as_job);
 
+    // Drift checks can share provider processes only if they are due at the same time.
     let mut schedule = Schedule::of(&workspace);
     if context.options.capabilities.shares_providers(&workspace.spec) {
         schedule = schedule.aligned(&workspace);
@@ -248,10 +253,11 @@ async fn read_contents(
     };
 
     let dependencies = dependencies::read(uncached.client(context), workspace, &memo.branches).await;
-    // Bypass the cache before removing a dependency, because its cached outputs can be older than its status.
-    let may_release = dependencies.as_ref().is_ok_and(|read| {
-        let mut applied = workspace.status.iter().flat_map(|status| &status.dependencies);
-        applied.any(|name| !read.used.contains(name))
+    // If `status.dependencies` names a Workspace that is no longer used, this reconcile may remove that entry. Bypass
+    // the cache in that case, because the cached outputs of a dependency can be older than its status.
+    let may_release = dependencies.as_ref().is_ok_and(|current| {
+        let mut recorded = workspace.status.iter().flat_map(|status| &status.dependencies);
+        recorded.any(|name| !current.used.contains(name))
     });
     let client = if may_release {
         &context.client
@@ -315,6 +321,7 @@ async fn read_decisions(
         return Ok(Default::default());
     }
 
+    // The hold of a rejected preview has its own digest. A PlanApproval of that digest *dismisses* the hold.
     let dismissals: Vec<_> = preview_holds(workspace).map(Hold::digest).collect();
     let mut digests = reviewable_plans(workspace, run);
     digests.extend(dismissals.iter().map(String::as_str));
@@ -379,7 +386,8 @@ async fn read_state_for_deletion(
     let client = &context.client;
     let options = &context.options;
 
-    // The namespace is read second, so that a state that has just been moved does not look missing.
+    // Read the state before the namespace. In the other order, the namespace could begin to terminate and the state
+    // could be moved between the two reads, and the state would look missing.
     let mut original = read_state(context, client, workspace, keys.clone()).await?;
     if !options.protects_namespaces || workspace.namespace == options.operator_namespace {
         return Ok(original);
@@ -459,7 +467,8 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
         objects.insert(secret(&slot.secret()));
     }
 
-    // A freeze or a window is also listed beside other obstacles, before a plan exists.
+    // Watch the policies even without a pending plan if the Workspace has obstacles, because the status then also lists
+    // the freezes and windows of those policies.
     let has_obstacles = workspace.status.iter().any(|status| !status.obstacles.is_empty());
     if has_obstacles || pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {
         objects.extend([policies::policy_key(), policies::namespace_key(namespace)]);

@@ -66,13 +66,15 @@ pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> b
             .any(|pod| pod_problem(pod, SignedDuration::ZERO, now).is_none())
 }
 
-/// The run's state, including the effect of commands that the Job has not seen yet, so that none is sent twice.
+/// The state that the Job has `reported`, advanced by the commands in the Secret that the Job has not seen yet.
+/// Otherwise, the reconciler would send those commands again.
 pub(super) fn reported_state(reported: Option<RunState>, secret: &Secret) -> RunState {
     let has = |command| entry(secret, command).is_some();
     match reported {
         None if has(key::CANCELLED) => RunState::failed(RunError::Abandoned),
         None => RunState::Started,
         Some(RunState::AwaitingConfirmation { lock_id }) if has(key::CONFIRMED) => RunState::running(lock_id),
+        // The run no longer awaits a confirmation, but has not finished until the Job reports that.
         Some(RunState::AwaitingConfirmation { .. }) if has(key::CANCELLED) => RunState::Started,
         Some(state) => state,
     }
@@ -108,7 +110,7 @@ pub(super) fn pending(job: &str, pods: &[Pod], creation: &PodCreation) -> String
     }
 }
 
-/// The error of a Job that can no longer report a result.
+/// The error of a Job that can no longer report a result. Returns `None` while the Job can still run.
 pub(super) fn failure(
     job: &str,
     is_apply: bool,
@@ -143,7 +145,8 @@ pub(super) fn failure(
     Some(RunError::failed(Reason::RunLost, message))
 }
 
-/// Describes why the Pod cannot finish the run. Returns `None` while it is running or can still start.
+/// Describes why the Pod cannot finish the run. Returns `None` while it is running or can still start. `age` is the
+/// time since the Job's Secret was created, and limits how long the Pod may be pending.
 fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String> {
     let status = pod.status.clone().unwrap_or_default();
     let state = diagnosis::container_state(&status, super::manifest::CONTAINER);

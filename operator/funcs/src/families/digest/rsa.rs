@@ -31,8 +31,9 @@ pub(crate) fn private_key(text: &str) -> Result<PrivateKey, String> {
 
 /// Decrypts a PKCS #1 v1.5 ciphertext.
 ///
-/// The crate's padded decryption returns pseudorandom bytes for invalid padding (implicit rejection), and those would
-/// be applied as a password. Terraform reports an error, so the padding is checked here.
+/// The RSA library can remove the padding itself, but returns pseudorandom bytes if it is invalid (implicit rejection).
+/// A configuration would then use those bytes, for example as a password. Terraform reports an error instead, so the
+/// padding is checked here.
 pub(crate) fn decrypt(key: &PrivateKey, ciphertext: &[u8]) -> Result<Vec<u8>, &'static str> {
     decrypt_block(key, ciphertext)
         .and_then(|block| unpad(&block).map(<[u8]>::to_vec))

@@ -62,6 +62,7 @@ pub(super) fn pow(base: f64, power: f64) -> f64 {
     }
 
     let n = size as u64 + u64::from(size.fract() > 0.5);
+    // `base^r`, the factor for the fractional part of the power.
     let root = match (n, size - n as f64) {
         (_, 0.0) => WideFloat::new(1.0, 0),
         (0, 0.5) => WideFloat::new(base.sqrt(), 0),
@@ -96,6 +97,7 @@ pub(super) fn log(x: f64) -> f64 {
         significand,
         exponent,
     } = WideFloat::new(x, 0);
+    // Halve a significand of at least √2, so that `1 + f` is close to 1. Then `k` is `exponent + carry`.
     let carry = i128::from(significand >= SQRT_2);
     let f = significand / power_of_two(carry) - 1.0;
     let [coarse, fine] = LN_2.map(|part| part * (exponent + carry) as f64);
@@ -127,7 +129,8 @@ fn atanh_tail(z: f64) -> f64 {
     z * alternate(0) + z * z * alternate(1)
 }
 
-/// The exponential. With `x = k ln 2 + 16 t`, a Taylor polynomial gives `u = e^t - 1`, and `u (u + 2)` doubles `t`.
+/// The exponential. With `x = k ln 2 + 16 t`, `e^x = 2^k e^(16 t)`. A Taylor polynomial gives `u = e^t - 1`. Since `u
+/// (u + 2) = e^(2 t) - 1`, each use of that formula doubles `t`.
 fn exp(x: f64) -> WideFloat {
     const LN_2: [f64; 2] = [0.693147180559663, 2.8235290563031577e-13];
     let k = (x * LOG2_E).round_ties_even();

@@ -88,6 +88,7 @@ impl<'a> PlanWalk<'_, 'a> {
         let (visited, removed) = futures::join!(join_limited(limit, visits), join_limited(limit, removals));
         let warnings = merge_visits(visited.into_iter().chain(removed), records)?;
 
+        // Reject imports into module instances that are known not to exist.
         let lacks_module = |address: &&ResourceInstance| {
             !values.has_module_of(&address.resource) && !values.has_unknown_keys(&address.resource.module)
         };
@@ -98,6 +99,7 @@ impl<'a> PlanWalk<'_, 'a> {
     /// Whether this walk evaluates the `import` blocks that target the resource.
     fn evaluates_imports(&self, resource: &ConfigResource) -> bool {
         match self.options.mode {
+            // A plan that only reads ignores the imports of a resource that is included only because a target needs it.
             Mode::Normal => {
                 !(self.engine.hooks.only_reads() && self.options.selection.is_dependency(resource))
             }
@@ -155,6 +157,7 @@ impl<'a> PlanWalk<'_, 'a> {
             let is_gone = |key: &InstanceKey| !expansion.contains(key) && is_selected(key);
             merge_with_state(schemas, self.state, address, config, values, is_gone)?
         } else if let Expansion::Switched(false) = expansion {
+            // A resource with `enabled = false` is null.
             let schema = resource_schema(schemas, &config.provider_config.provider, &address.resource)?;
             Value::null(schema.block.ty())
         } else {
@@ -164,7 +167,8 @@ impl<'a> PlanWalk<'_, 'a> {
         Ok(diags)
     }
 
-    /// Lists the checks of all configured instances, so that those that a target excludes are reported as unknown.
+    /// Records that a check result is expected for every configured instance. If a target excludes an instance, its
+    /// result is then reported as unknown.
     fn expect_resource_checks(
         &self,
         address: &AbsResource,
@@ -176,7 +180,8 @@ impl<'a> PlanWalk<'_, 'a> {
             let addresses = keys.iter().map(|key| address.instance(key.clone()).to_string());
             records.extend(addresses.map(Record::ExpectedCheck));
         }
-        // A target can select the data source of a `check` block without its assertions.
+        // A target can select the data source of a `check` block without the block's assertions. Expect the block's
+        // result here, because its own node is not visited.
         if let Some(name) = &config.check
             && !self
                 .graph
@@ -207,7 +212,7 @@ impl<'a> PlanWalk<'_, 'a> {
         stored_value(self.engine.schemas, self.engine.mode, &state, address, config)
     }
 
-    /// Warns about a request to replace a repeated resource that names no instance.
+    /// Warns if a request to replace a resource with `count` or `for_each` has no instance key.
     fn unmatched_replace(&self, address: &AbsResource, keys: &[InstanceKey]) -> Option<Diag> {
         let whole = address.instance(InstanceKey::None);
         if !self.options.replace.contains(&whole) || keys == [InstanceKey::None] {

@@ -11,7 +11,7 @@ use super::painter::Sign;
 pub(super) struct Node {
     pub(super) key: Key,
     pub(super) sign: Sign,
-    /// Whether one of the paths that force a replacement ends here.
+    /// Whether a *replace path* ends here. Such a path names an attribute whose change forces a replacement.
     pub(super) ends_replace_path: bool,
     pub(super) form: Form,
 }
@@ -103,7 +103,9 @@ impl Key {
         words.into_iter().flatten()
     }
 
-    /// The part of `path` below this key, or `None` if it leads elsewhere. Indexes select all elements.
+    /// The rest of `path` after this key, or `None` if the path leads elsewhere. A numeric index after the key is
+    /// skipped, so a path to one element selects all elements. A path that has already ended selects everything below
+    /// it.
     fn follow<'p>(&self, path: &'p [Json]) -> Option<&'p [Json]> {
         self.words().try_fold(path, |path, word| match path {
             [] => Some(path),

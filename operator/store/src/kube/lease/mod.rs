@@ -1,12 +1,16 @@
 //! The state lock: the Lease of Terraform's `kubernetes` backend, extended to expire.
 //!
-//! Terraform's lock never expires, so a crash leaves the state locked. Ashlar therefore renews its lock, and records which
-//! operator replica holds it. Terraform still sees an ordinary lock. A CLI command's lock expires only if it is marked with
-//! [`LockInfo::expiring`], which Terraform's never is.
+//! Terraform's lock never expires, so a crash leaves the state locked. Ashlar therefore renews its lock, and records
+//! which operator replica holds it. Terraform still sees an ordinary lock. The lock of a CLI command expires only if it
+//! is marked with [`LockInfo::expiring`]. Terraform never sets that mark.
 //!
-//! A lock is taken over only after it has expired, its replica's liveness Lease (the [`Presence`]) has expired too, and the
-//! lock has then remained unchanged for 20 seconds. A Job and an `ashlar` command have no liveness Lease, so only the other
-//! two conditions apply to their locks.
+//! A lock is taken over only if three conditions hold:
+//!
+//! 1. The lock has expired.
+//! 2. The liveness Lease (the [`Presence`]) of the replica that holds it has expired too.
+//! 3. The lock has then remained unchanged for 20 seconds.
+//!
+//! A Job and an `ashlar` command have no liveness Lease, so the second condition does not apply to their locks.
 //!
 //! The previous holder may only have been paused. It stops writing as soon as it cannot be certain that it still has the
 //! lock. In addition, each acquisition increments the *fencing number* in `spec.leaseTransitions`, with which
@@ -103,6 +107,7 @@ async fn current_status(client: &Client, slot: &Slot) -> Result<LeaseStatus, Dia
     let current = send(Verb::Read, slot.describe("Lease", &name), api.get_opt(&name))
         .await
         .or_diags(SUMMARY)?;
+    // The caller holds no lock, so its own lock ID is empty.
     Ok(classify(current.as_ref(), "", ashlar_clock::now()))
 }
 
@@ -176,7 +181,8 @@ async fn try_acquire(
         let previous = match next_step(status, contender) {
             Step::Resume => {
                 let lock = Lock::start(api, slot, info.id, current.unwrap_or_default(), stop);
-                // The Lease's duration counts from the write whose response was lost, not from this read.
+                // An earlier write of this loop acquired the lock, but its response was lost. The Lease's duration
+                // counts from that write, not from this read.
                 if let Some(started) = first_write {
                     lock.shared.hold_until(started + LEASE_DURATION);
                 }
@@ -225,7 +231,8 @@ async fn wait_for_renewal(stop: &StopFlag) {
     }
 }
 
-/// The highest fencing number on the state and journal Secrets.
+/// The highest fencing number on the state and journal Secrets. A new lock must exceed it, even if the Lease was
+/// deleted and has lost its count.
 async fn recorded_fence(client: &Client, slot: &Slot) -> StoreResult<u64> {
     let secrets = slot.secrets(client);
     let mut highest = 0;

@@ -1,8 +1,13 @@
 //! Stores a state in the format of Terraform's `kubernetes` backend, or in chunks if it is too large for one Secret.
 //!
-//! The pointer to the chunks replaces the state's own entry, and is not a gzip stream. Terraform therefore fails
-//! instead of finding no state and recreating everything, and `terraform state push` replaces the pointer. A state that
-//! Terraform split into parts can be read, and is saved in Ashlar's format.
+//! A *chunk* is a piece of the state in a Secret of its own. If a state has chunks, the entry `tfstate` of the state
+//! Secret holds a *pointer* to them. The pointer is not a gzip stream, so Terraform fails to read it, instead of
+//! finding no state and recreating everything. `terraform state push` replaces the pointer.
+//!
+//! Terraform has its own way to split a large state, into Secrets called *parts*. Such a state can be read, and the
+//! next write saves it in Ashlar's format.
+//!
+//! A `Slot` is the location of one state, together with its encryption keys.
 
 use std::collections::BTreeMap;
 
@@ -62,7 +67,8 @@ pub(super) struct StateSecret {
 }
 
 impl StateSecret {
-    /// Claims and reads the state. Does not create a missing Secret, because Terraform would list it as a workspace.
+    /// Claims the Secret, so that earlier lock holders can no longer write it, and reads the state. Does not create a
+    /// missing Secret, because Terraform would list it as a workspace.
     pub(super) async fn claim(
         client: &Client,
         slot: &Slot,
@@ -125,6 +131,7 @@ impl StateSecret {
         chunks(&self.client, &self.slot)
     }
 
+    /// The *replica record*, which identifies the versions of an external copy of the state that may be overwritten.
     pub(super) fn replica_record(&self) -> Option<String> {
         decrypt_annotation(&self.slot, self.secret(), REPLICA)
     }
@@ -140,7 +147,7 @@ impl StateSecret {
         Ok(read_state(&self.client, &self.slot, self.secret()).await?.bytes)
     }
 
-    /// Writes the state and its annotations atomically.
+    /// Writes the state and its annotations atomically. `saved` records how much of the journal this state includes.
     pub(super) async fn write(
         &mut self,
         lock: &LockState,
@@ -154,21 +161,22 @@ impl StateSecret {
         let (value, manifest) = blob::store(&self.chunks(), encoded, pointer_note(&self.slot)).await?;
         let value = ByteString(value);
 
-        let mut own = vec![
+        let mut format_edits = vec![
             (COVERED, Some(checkpoint_annotation(&self.slot, saved)?)),
             ("encoding", Some("gzip".to_owned())),
         ];
-        // When encryption is turned off, the annotation stays until the journal and history no longer need the key.
+        // Without an active key, leave the encryption annotation as it is. After encryption is turned off, the journal
+        // and the history may still need the key that it names.
         let (encryption, reference) = encryption_annotation(&self.slot);
         if reference.is_some() {
-            own.push((encryption, reference));
+            format_edits.push((encryption, reference));
         }
         let change = |secret: &mut Secret| {
             secret
                 .data
                 .get_or_insert_default()
                 .insert(KEY.to_owned(), value.clone());
-            edit_annotations(secret, &own);
+            edit_annotations(secret, &format_edits);
             edit_annotations(secret, annotations);
         };
         self.secret.update(|| lock.check(), change).await?;
@@ -212,6 +220,7 @@ impl StateSecret {
         }
         self.secret.delete().await?;
 
+        // An encrypted state that was moved here has its own copy of the keys, which is deleted with it.
         let copy = self.slot.moved_keys();
         if key_reference(&self.secret().metadata).is_some_and(|reference| reference.secret == copy) {
             remove(&self.api, &copy).await?;

@@ -58,7 +58,7 @@ fn is_committed(root: &Checkout, file: &str) -> bool {
         })
 }
 
-/// Whether Git ignores this path, so that the file can exist in another checkout.
+/// Whether Git ignores this path. An ignored file that is missing here may still exist in another user's checkout.
 pub(super) fn is_ignored(checkout: &Checkout, file: &Path) -> bool {
     file.to_str()
         .is_some_and(|file| checkout.git(&["check-ignore", "--", file]).is_some())

@@ -1,6 +1,7 @@
 //! Shrinks and ends [holds](super) after a plan, an apply or a reconcile request.
 //!
-//! A held change is removed when it has been applied, or when a complete plan no longer has it. For example, if the
+//! A held change is removed when it has been applied, or when a complete plan no longer has it. A plan is *complete* if
+//! it covers the whole configuration in `Manage` mode, refreshes every object and defers nothing. For example, if the
 //! deletions of `a` and `b` are held and a complete plan deletes only `a`, then only the deletion of `a` stays held.
 //!
 //! The *recent plans* in `status.unappliedPlans` shrink in the same way, because a later rejection of one of them holds
@@ -66,8 +67,9 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, progress: &Mer
     let is_pending = plan.standing == Standing::Pending;
     let changes = change_set::bounded(&contents.changes, MAX_BYTES);
 
-    // An empty plan shows that an adopted state matches the configuration, so that hold ends in any mode. A cut-over is
-    // often planned in `PlanOnly` mode, and the switch to `Manage` does not repeat an empty plan.
+    // An *adopted* state was written by another tool. An empty plan shows that it matches the configuration, so the
+    // `StateAdopted` hold ends. This applies in any mode: the adoption is often planned in `PlanOnly` mode, and the
+    // later switch to `Manage` does not repeat an empty plan.
     if plan.kind == PlanKind::Apply && !is_pending && contents.is_exhaustive {
         status
             .holds
@@ -86,14 +88,16 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, progress: &Mer
     }
     losses::narrow(status, contents);
 
-    // A complete plan ends the holds on the changes that it lacks. Lost objects suggest the wrong account, so
-    // a plan with any does not show that a held change is obsolete.
+    // A complete plan ends the holds on the changes that it lacks. The exception is a plan with *lost* objects, which
+    // may only seem to be missing because a provider uses the wrong account. Such a plan does not prove that a held
+    // change is obsolete.
     if contents.is_exhaustive && contents.is_managing && contents.lost_objects.is_empty() {
         if !is_pending {
             recovery::end(status);
         }
         let planned = change_set::with_implied(&changes);
         shrink(status, progress, |earlier, origin| match origin {
+            // Until the merge, every plan of the Workspace lacks the changes of a preview.
             Origin::RejectedPreview => earlier.clone(),
             Origin::Workspace => change_set::essential(&change_set::intersection(earlier, &planned)),
         });
@@ -143,7 +147,8 @@ fn release_tainted(status: &mut WorkspaceStatus) {
     }
 }
 
-/// Removes the `applied` changes, but no pattern, because a pattern can stand for others too.
+/// Removes the `applied` changes from `changes`. Patterns remain, because they can also stand for changes that were not
+/// applied.
 pub(super) fn without_exact(changes: &ChangeSet, applied: &ChangeSet) -> ChangeSet {
     let is_whole_plan = false;
     change_set::remainder(changes, applied, is_whole_plan)
@@ -156,8 +161,9 @@ fn shrink(
     remaining: impl Fn(&ChangeSet, Origin) -> ChangeSet,
 ) {
     for hold in &mut status.holds {
-        // No plan narrows the hold of a recovery or a backend. A rejected preview's changes can still arrive
-        // with its merge.
+        // After a recovery, or after another tool has written the backend, any object may have changed. Those holds
+        // therefore do not shrink. Neither does the hold of a rejected preview whose merge is still awaited, because
+        // the merge can bring its changes.
         if recovery::is_recovery(hold) || backend::is_backend_change(hold) || progress.is_awaited(hold) {
             continue;
         }

@@ -34,8 +34,11 @@ pub(crate) fn unbound(bound: &BoundDestinations) -> impl Iterator<Item = Diag> +
     })
 }
 
-/// Warns if the providers may reach another destination than in an earlier plan that was not applied. Otherwise, warns
-/// if a location differs from that of the last apply.
+/// Warns if the providers may reach another destination than before.
+///
+/// If any setting has changed since an earlier plan that was not applied, `bound.moved` names it, and the warning is
+/// about those settings. Otherwise, the plan is compared with the last apply. That comparison ignores provider
+/// arguments other than *locations*, such as a host, a region or an account.
 pub(crate) fn changed(bound: &BoundDestinations, earlier: &EarlierDestinations) -> Option<Diag> {
     let only_locations = true;
     let (names, since) = if bound.moved.is_empty() {
@@ -59,8 +62,9 @@ pub(crate) fn changed(bound: &BoundDestinations, earlier: &EarlierDestinations) 
 
 /// Warns if a preview may have reached another destination than the Workspace will.
 ///
-/// `elsewhere` names the environment variables and files in which the preview's location differs from the Workspace's.
-/// If there are none, the arguments of the providers are compared with those of the last apply.
+/// A preview can run with another identity than its Workspace. `elsewhere` names the environment variables and files in
+/// which the two select different locations. If there are none, the locations in the providers' arguments are compared
+/// with those of the last apply.
 pub(crate) fn of_preview(
     elsewhere: &[&str],
     bound: &BoundDestinations,
@@ -86,7 +90,8 @@ pub(crate) fn of_preview(
     Some(Diag::warning("The preview reached another destination", detail))
 }
 
-/// Warns if a value that differs at every read reaches a resource. A failed read only omits the warning.
+/// Warns if a resource uses a value that differs at every read, such as a token from a data source. Finding such values
+/// takes further reads and a second plan. If one of those fails, there is no warning and no error.
 pub(crate) async fn varying_data(
     session: &RunSession,
     stored: &Recovered,
@@ -125,7 +130,8 @@ pub(crate) async fn varying_data(
     ))
 }
 
-/// Names the resources whose arguments differ between two plans, or "the apply" if only another value does.
+/// Names the resources whose arguments differ between two plans. Returns "the apply" if all arguments are equal but the
+/// plans' fingerprints differ, which means that another evaluated value has changed.
 fn describe_differences(first: &Provenance, second: &Provenance) -> Option<String> {
     let mut addresses = Vec::new();
     for (address, hash) in &first.arguments {

@@ -26,7 +26,8 @@ impl Mask {
         }
     }
 
-    /// Reads a tree such as `after_sensitive`.
+    /// Converts a tree of flags into a mask. Such a tree, like `after_sensitive` in a JSON plan, has the shape of a
+    /// value, with `true` in place of each selected part.
     pub(super) fn of_flags(flags: &Json) -> Self {
         match flags {
             Json::Bool(true) => Self::whole(),
@@ -79,7 +80,8 @@ impl Mask {
         }
     }
 
-    /// Sets the selected parts of a tree such as `after_sensitive`, whose objects omit their `false` members.
+    /// Sets the selected parts to `true` in a tree of flags. The objects of such a tree omit their `false` members, so
+    /// a missing member is added, and is flagged as a whole.
     pub(super) fn set_flags(&self, flags: &mut Json) {
         if self.is_whole {
             *flags = true.into();
@@ -120,7 +122,8 @@ fn child_mut<'a>(value: &'a mut Json, key: &str) -> Option<&'a mut Json> {
     }
 }
 
-/// Whether a value is null or empty. It then holds no secret, and a check must see that it is not set.
+/// Whether a value is null or empty. Such a value is not masked: it holds no secret, and a check must be able to see
+/// that it is not set.
 pub(super) fn is_blank(value: &Json) -> bool {
     match value {
         Json::Null => true,

@@ -1,7 +1,8 @@
 //! Describes the plan of an Operation for the status, for reviewers and for policies. Pure.
 //!
-//! No provider supplies a schema. Rules therefore see the values that the state does not mark as sensitive, and
-//! the diff and checks get no values.
+//! No provider supplies a schema, so only the state shows which values are sensitive. The rules of policies see the
+//! values that the state does not mark as sensitive. In the diff and in the plan that checks receive, all values are
+//! masked.
 
 use std::fmt::Write;
 
@@ -52,7 +53,8 @@ impl Effect {
     }
 }
 
-/// The value of `status.plan`. `resolves` has the addresses of the uncertain changes that the Operation resolves.
+/// The value of `status.plan`. `resolves` has the addresses of the *uncertain changes* that the Operation resolves.
+/// Those are changes whose outcome an interrupted run left unknown.
 pub(super) fn status(
     params: &OperationPlanParams,
     changes: &Changes,
@@ -239,7 +241,7 @@ fn describe_effect(ty: OperationType, effect: &Effect) -> String {
     description.to_owned()
 }
 
-/// A plan with these changes, in which the marked values are masked.
+/// Wraps the result of `resource_changes` in a JSON plan, and masks the values that are marked as sensitive.
 pub(super) fn document(resources: &[Json]) -> Json {
     masked_json(json!({"format_version": "1.2", "resource_changes": resources}))
 }
@@ -253,6 +255,7 @@ pub(super) fn resource_changes(changes: &Changes, before: &State, after: &State)
 }
 
 fn resource_change(address: &ResourceInstance, effect: &Effect, before: &State, after: &State) -> Json {
+    // `sides` locates the object before and after the change, each time by a state and an address in it.
     let (action, sides) = match effect {
         Effect::Forget => ("forget", [Some((before, address)), None]),
         Effect::Move(from) => ("no-op", [Some((before, from)), Some((after, address))]),

@@ -35,8 +35,8 @@ pub(in crate::run) struct Binder<'a> {
     pub(in crate::run) plan: &'a Plan,
     pub(in crate::run) origins: &'a Origins,
     pub(in crate::run) variables: &'a RawValues,
-    /// The destinations of an earlier plan of the same kind. A setting that still has its value from that plan does not
-    /// differ at every read.
+    /// The bound settings of an earlier plan of the same kind. If a setting has the same value in both plans, it is
+    /// known to be stable.
     pub(in crate::run) earlier: Option<&'a BoundDestinations>,
 }
 
@@ -61,22 +61,23 @@ struct Doubt {
 }
 
 impl Binder<'_> {
-    /// Gives each setting a provisional rule. `arguments` has those of every provider and read that the plan used.
+    /// Gives each setting a provisional rule. `arguments` has the evaluated arguments of every provider, data source
+    /// and ephemeral resource that the plan used.
     pub(in crate::run) fn draft(&self, arguments: &BlockArguments) -> Draft {
         let configured = self.plan.steps.iter().filter_map(|step| match &step.op {
             Op::Configure(config) => Some(config.clone()),
             _ => None,
         });
-        let applied: BTreeSet<_> = configured.collect();
+        let with_step: BTreeSet<_> = configured.collect();
 
         let mut draft = Draft {
             blocks: BTreeMap::new(),
             doubts: Vec::new(),
         };
-        let blocks = self.origins.with_suppliers(applied.clone()).into_iter();
+        let blocks = self.origins.with_suppliers(with_step.clone()).into_iter();
         for (block, value) in blocks.filter_map(|block| arguments.get_key_value(block)) {
             let has_step =
-                matches!(block, Block::Provider(config) if applied.contains(&config.without_key()));
+                matches!(block, Block::Provider(config) if with_step.contains(&config.without_key()));
             let facts = Facts::of(block, value, self.keys);
             let bound = self.bind(block, has_step, &facts, &mut draft.doubts);
             draft.blocks.insert(block.to_string(), bound);
@@ -159,29 +160,36 @@ impl Binder<'_> {
     }
 
     fn doubt(&self, block: &Block, has_step: bool, id: &str, fact: &Fact, origin: &Origin) -> Doubt {
-        // The apply can use the planned value, unless that is ephemeral and therefore not stored. In a destroy, it must
-        // do so for a value from a managed resource: the refresh and the apply evaluate that differently (see
-        // `may_differ`), so a comparison could fail forever.
-        let uses_planned = self.plan.options.mode == Mode::Destroy
+        // The apply can use the planned value in two cases, unless that value is ephemeral and therefore not stored:
+        // - The block is a provider that a step of the plan configures.
+        // - The plan is a destroy, and the value comes from a managed resource. The refresh and the apply evaluate such
+        //   a value differently (see `may_differ`), so a comparison could fail forever.
+        let needs_planned = self.plan.options.mode == Mode::Destroy
             && origin
                 .resources
                 .iter()
                 .any(|resource| resource.resource.mode == ResourceMode::Managed);
-        let is_planned = !fact.is_ephemeral && (has_step || uses_planned);
+        let can_use_planned = !fact.is_ephemeral && (has_step || needs_planned);
         Doubt {
             block: block.clone(),
             id: id.to_owned(),
-            if_varying: if is_planned && fact.kind == Kind::Tag {
+            if_varying: if can_use_planned && fact.kind == Kind::Tag {
                 Rule::PlannedTag
             } else {
                 Rule::Varying
             },
-            if_stable: if is_planned { Rule::Planned } else { Rule::Compared },
+            if_stable: if can_use_planned {
+                Rule::Planned
+            } else {
+                Rule::Compared
+            },
             second: None,
         }
     }
 
-    /// The ephemeral variable whose whole value is this role, if there is one.
+    /// If the setting is a role, and equals the whole value of an ephemeral variable, returns the name of that
+    /// variable. A preview may use another role, so the digest covers the Workspace's value of the variable instead of
+    /// the setting.
     fn role_variable(&self, fact: &Fact, origin: &Origin) -> Option<String> {
         if fact.kind != Kind::Role || !fact.is_ephemeral || !origin.resources.is_empty() {
             return None;
@@ -240,7 +248,7 @@ impl Draft {
         !self.doubts.is_empty()
     }
 
-    /// Takes the arguments of another read into account. No draft needs more than two.
+    /// Resolves the doubts that the `arguments` of a further read can decide. No doubt remains after two calls.
     pub(in crate::run) fn add_read(&mut self, arguments: &BlockArguments, keys: &WorkspaceKeys) {
         let mut facts = BTreeMap::new();
         self.doubts.retain_mut(|doubt| {

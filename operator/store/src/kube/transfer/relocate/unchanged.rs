@@ -1,7 +1,10 @@
 //! Copies a state and its journal without interpreting them, because they are encrypted or unreadable.
 //!
-//! Chunks are written again under the names of the target. If they cannot be read, the Secret that lists them is copied as it is,
-//! so the copy is as unreadable as the original. The remaining chunks are then copied to Secrets named `ashlar-unreadable-*`.
+//! A large state or journal is stored in *chunks*, which are further Secrets that its own Secret lists. The chunks are
+//! normally read, and written again under the names of the target.
+//!
+//! If they cannot be read, the Secret that lists them is copied as it is, so the copy is as unreadable as the original.
+//! The chunks that still exist are then copied to Secrets named `ashlar-unreadable-*`.
 
 use ::kube::{Client, api::ObjectMeta};
 use k8s_openapi::{ByteString, api::core::v1::Secret};
@@ -63,6 +66,7 @@ pub(super) async fn copy(
     if let Some(reference) = &mut reference {
         copy_keys(client, from, to, reference, spare).await?;
         if is_state_secret {
+            // The operator has its own encrypted copy of the keys, with which the Workspace's destroy continues.
             copy_key_copy(client, from, to).await?;
         }
         reference.secret = to.moved_keys();
@@ -74,7 +78,8 @@ pub(super) async fn copy(
     copy_state(client, from, lock, &original, reference).await
 }
 
-/// Copies a journal Secret, and writes its rolled lines to new chunks of the target.
+/// Copies a journal Secret. Its *rolled* lines, the older ones that were moved into chunks, are written to new chunks
+/// of the target.
 async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secret) -> StoreResult<()> {
     let to = lock.slot();
     let shared = lock.shared();
@@ -167,7 +172,7 @@ async fn load_state(client: &Client, from: &Slot, original: &Secret, value: &[u8
         return Ok(stored);
     }
 
-    // The data may be only the first chunk of a state that Terraform split across Secrets.
+    // The data may be only the first part of a state that Terraform split across Secrets.
     let joined = state::read_state(client, from, original).await?;
     Ok(compress(&joined.bytes.unwrap_or_default()))
 }
@@ -189,8 +194,10 @@ async fn copy_parts(client: &Client, from: &Slot, to: &Slot, selector: &str) -> 
     Ok(())
 }
 
-/// Claims a Secret of the target. The claimant does not count as new, because a failed attempt to merge the state may
-/// already have written under this lock.
+/// Claims a Secret of the target, so that earlier lock holders can no longer write it.
+///
+/// The caller may already have tried to merge the journal into the state, and written the Secret under this lock.
+/// `is_new` is therefore false. Otherwise, the claim would mistake that write for another holder's, and fail.
 async fn claim(client: &Client, lock: &Lock, template: Secret) -> StoreResult<GuardedSecret> {
     let claimant = Claimant {
         fence: lock.shared().fence(),
