@@ -21,6 +21,9 @@ use crate::{
 };
 
 /// Builds the PlanApproval for a decision on the Workspace's own plan, or on the preview of `pull_request`.
+///
+/// `basis` describes the inputs from which the plan was created. If it is given, a change to any of those inputs
+/// invalidates the approval.
 pub fn new(
     workspace: &Workspace,
     pull_request: Option<&PullRequest>,
@@ -31,8 +34,8 @@ pub fn new(
 ) -> PlanApproval {
     let owner = match pull_request {
         Some(pull_request) => pull_request.owner_ref(&()),
-        // During a foreground deletion of the Workspace, the garbage collector would delete an approval that the Workspace
-        // owns. Such an approval therefore has no owner, and the operator deletes it.
+        // The Workspace is being deleted. In a foreground deletion, the garbage collector would delete the approval
+        // immediately if the Workspace owned it. The approval therefore has no owner, and the operator deletes it.
         None if workspace.metadata.deletion_timestamp.is_some() => None,
         None => workspace.owner_ref(&()),
     };
@@ -42,8 +45,8 @@ pub fn new(
     PlanApproval {
         metadata: ObjectMeta {
             annotations: rejected.map(|pull_request| describe_rejection(workspace, pull_request, digest)),
-            // Only approvals get an owner. Otherwise an author could remove a rejection by deleting its owner with
-            // foreground propagation.
+            // A rejection gets no owner. Otherwise the author of a change could remove the rejection by deleting the
+            // owning Workspace or PullRequest with foreground propagation.
             owner_references: owner
                 .filter(|_| decision == ApprovalDecision::Approve)
                 .map(|owner| vec![owner]),
@@ -87,7 +90,7 @@ fn describe_rejection(
     annotations
 }
 
-/// Creates the object, or with `dry_run` checks that the user may.
+/// Creates the PlanApproval. With `dry_run`, only checks that the user is allowed to create it.
 pub async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> anyhow::Result<PlanApproval> {
     let params = PostParams {
         dry_run,

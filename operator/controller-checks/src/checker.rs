@@ -1,9 +1,10 @@
 //! Implements [`Checker`] with Jobs, by taking each rule through the steps that the crate's documentation lists.
 //!
-//! The process holds nothing that a restart could lose, except the order of the queue.
+//! A restart loses only the order of the queue. Everything else follows from the recorded results and the cluster.
 //!
 //! A *scope* is a Workspace or one of its previews. An *attempt* is one Job of a check, and the *export* is the masked
-//! plan that it reads. To *seal* a result is to add the keyed hash that authenticates it; see `identity`.
+//! plan that the Job reads. A *snapshot* holds the files and variables of a rule. To *seal* a result is to add the
+//! keyed hash that authenticates it; see `identity`.
 
 use std::{sync::Arc, time::Duration};
 
@@ -54,18 +55,22 @@ pub struct JobChecker {
 #[derive(Default)]
 struct RuleProgress {
     result: CheckResult,
-    /// The name of the attempt's Job, if it must not be deleted yet because the caller has not recorded its result.
+    /// The name of the attempt's Job. The Job must be retained until the caller has recorded its result. `None` if the
+    /// rule needs no Job.
     job: Option<String>,
     /// When to advance the rule again without an event.
     poll_at: Option<Timestamp>,
+    /// Whether the check cannot start because the export is gone, for example after `clean_up` has deleted it. Only a
+    /// new plan can restore the export.
     is_export_missing: bool,
-    /// Whether the rule's files or variables could not be read for now. Nothing is cleaned up then, because it is
-    /// unknown which Jobs and outputs of the scope are current.
+    /// Whether a temporary error prevented reading the rule's files or variables. The rule's *version* is a hash that
+    /// covers them. Without the version, it is unknown which Jobs and outputs of the scope are current, so nothing is
+    /// cleaned up.
     is_version_unknown: bool,
 }
 
 impl JobChecker {
-    /// Starts the watches, which end when the set is dropped. The client must not have a cache.
+    /// Starts the watches, which end when the returned `JoinSet` is dropped. The client must not have a cache.
     pub fn start(client: Client, key: OperatorKey, settings: Settings) -> (Arc<Self>, JoinSet<()>) {
         let checker = Arc::new(Self::new(client, key, settings));
         let mut tasks = JoinSet::new();
@@ -221,7 +226,7 @@ impl JobChecker {
         }
     }
 
-    /// Deletes the Jobs, the export and the outputs that the scope no longer needs. `jobs` are the attempts that remain.
+    /// Deletes the Jobs, the export and the outputs that the scope no longer needs. `jobs` names the Jobs to retain.
     async fn clean_up(
         &self,
         request: &CheckRequest,

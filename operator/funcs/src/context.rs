@@ -65,8 +65,8 @@ pub struct FileCall<'a> {
     pub args: &'a [Arc<str>],
     /// The result, or `None` if the call failed.
     pub result: Option<&'a Value>,
-    /// Whether the result is not needed yet, because the expression that uses it depends on an unknown value. The file
-    /// is read now so that apply can detect a change.
+    /// Whether the file is read before its result is needed. An expression that depends on an unknown value is skipped
+    /// while planning, but its files are still read, so that the apply can detect a change to them.
     pub is_early: bool,
     /// Whether messages must omit the arguments.
     pub is_sensitive: bool,
@@ -98,8 +98,8 @@ pub trait FunctionContext: Send + Sync {
     /// Lists the entries of a directory in any order. Broken links may be omitted.
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError>;
 
-    /// The version of a file or directory, after following symbolic links. Returns `None` unless every later change is
-    /// certain to give another version. Functions then access the path again in each call.
+    /// The version of a file or directory, after following symbolic links. Return a version only if every later change
+    /// is certain to give a different one. With `None`, functions access the path again in each call.
     fn file_version(&self, _path: &str) -> Option<FileVersion> {
         None
     }
@@ -109,7 +109,8 @@ pub trait FunctionContext: Send + Sync {
         None
     }
 
-    /// Fails if the result could differ from that on the complete source, because the run received only part of it.
+    /// Fails if the run received only part of the source, and the access could have a different result on the complete
+    /// source.
     ///
     /// The error explains the cause and the remedy in whole sentences, without the path, which can be sensitive. It
     /// ends the run, so `try` cannot catch it.
@@ -125,7 +126,8 @@ pub trait FunctionContext: Send + Sync {
         self.cwd()
     }
 
-    /// Records the call, and returns whether its result agrees with the earlier calls of this run and its plan.
+    /// Records the call, and returns whether its result agrees with earlier calls that had the same arguments. Those
+    /// calls can belong to this run, or to the plan that it applies.
     fn is_consistent(&self, _call: FileCall<'_>) -> bool {
         true
     }
@@ -153,14 +155,16 @@ pub trait FunctionContext: Send + Sync {
     }
 
     /// Reserves memory for new strings and collections, and returns false if that exceeds the limit. This prevents one
-    /// Workspace from exhausting the memory of a shared process. The memory of temporary values is released again only
-    /// if this calls [`Budget::reserve`].
+    /// Workspace from exhausting the memory of a shared process.
+    ///
+    /// An implementation should call [`Budget::reserve`]. Otherwise the memory of temporary values still counts after
+    /// they are dropped.
     fn grant(&self, _bytes: usize) -> bool {
         true
     }
 
-    /// The maximum size of one value in bytes. Shared parts count each time, because encoding or converting the value
-    /// copies them.
+    /// The maximum size of one value in bytes. A part that occurs several times in the value counts each time, even if
+    /// its memory is shared, because encoding or converting the value copies it.
     fn largest(&self) -> u64 {
         u64::MAX
     }

@@ -20,21 +20,23 @@ pub struct FileWatch(BTreeMap<String, PathState>);
 
 #[derive(Debug)]
 enum PathState {
-    /// The contents of a file, or the names in a directory.
+    /// The version of a file's contents, or of a directory's list of names.
     Version(FileVersion),
-    /// The target of a link, or a path that could not be listed.
+    /// The kind of file at a path. It is recorded for a symbolic link, and for a path that was expected to be a
+    /// directory but is not one.
     Kind(Result<FileKind, FileError>),
 }
 
 impl FileWatch {
-    /// Like [`call_redacted`]. The watch is `None` if only another call can show whether the result has changed.
+    /// Calls the function as [`call_redacted`] does, and also returns a *watch*: the state of the paths that it
+    /// accessed. The watch is `None` if the only way to detect a changed result is to call the function again.
     pub fn call(
         builtin: &Builtin,
         args: &[Value],
         context: &dyn FunctionContext,
         inherited: Marks,
     ) -> (Result<Value, Vec<FuncError>>, Option<Self>) {
-        // `fileexists` is as cheap as checking a watch.
+        // `fileexists` gets no watch, because repeating the call is as cheap as checking one.
         let watch = Mutex::new((builtin.name != "fileexists").then(Self::default));
         let recorder = Recorder { context, watch };
 
@@ -64,6 +66,7 @@ impl FileWatch {
             .sum()
     }
 
+    /// Watches the version of `path`. Returns `None` if the path has no version.
     fn add_version(&mut self, context: &dyn FunctionContext, path: &str) -> Option<()> {
         let version = context.file_version(path)?;
         self.0.insert(path.to_owned(), PathState::Version(version));
@@ -102,6 +105,7 @@ struct Recorder<'a> {
 }
 
 impl Recorder<'_> {
+    /// Applies `add` to the watch. If `add` fails, the watch would be incomplete, so it is discarded.
     fn record(&self, add: impl FnOnce(&mut FileWatch) -> Option<()>) {
         let mut watch = self.watch.lock();
         if watch.as_mut().and_then(add).is_none() {

@@ -22,7 +22,7 @@ pub(crate) struct HostSecret {
     pub(crate) identity: Identity,
     /// Additional CA certificates, in PEM format.
     pub(crate) authorities: Option<Vec<u8>>,
-    /// The same credentials, in the keys that a source's Secret has.
+    /// The same credentials for git, under the keys that the Secret of a Workspace's source uses.
     pub(crate) for_git: SecretData,
 }
 
@@ -63,8 +63,8 @@ impl HostSecret {
     }
 }
 
-/// Fails unless the repository and its API are on the App's server. Another server could use the App's signed requests
-/// to obtain tokens from that one.
+/// Fails unless the repository and its API are on the server of the GitHub App. Otherwise the App's signed requests
+/// would go to another server, which could use them to obtain tokens from the App's server.
 fn check_server(app: &GitHubApp, location: &Location) -> Result<()> {
     let api = app.api_url();
     if app.serves_url(&location.url) && location.has_api(&api) {

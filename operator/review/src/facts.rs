@@ -5,9 +5,9 @@
 //! is the `+`, `-` or `~` that starts a changed line.
 //!
 //! The result is a list of *facts*: one for each heading, changed attribute and other piece of text. Text that is not
-//! recognized remains a fact, so it can split a group but is never ignored.
+//! recognized also becomes a fact. Two objects that differ only in such text are therefore not treated as equal.
 //!
-//! The *outcome* of a fact omits the old values that become unknown. For example, the lines
+//! The *outcome* of a fact is its text without any old value whose new value is unknown. For example, the lines
 //! `~ id = "a" -> (known after apply)` and `~ id = "b" -> (known after apply)` are different facts with the same
 //! outcome.
 
@@ -26,7 +26,8 @@ use crate::{
 const MAX_DEPTH: usize = 16;
 /// The heading of an import by identity, or by a masked ID.
 const HIDDEN_IMPORT: &str = "# (imported)";
-/// The headings that contain a value of one instance: the start of each heading, and a name for its value.
+/// The headings whose text differs for each instance, such as by an import ID. Each pair has the start of the heading,
+/// and a name for the part that differs.
 const VARIABLE_HEADINGS: [(&str, &str); 5] = [
     ("(imported from ", "import ID"),
     ("(moved from ", "previous address"),
@@ -37,13 +38,14 @@ const VARIABLE_HEADINGS: [(&str, &str); 5] = [
 
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Kind {
-    /// A comment that has no value. It is part of the shape of a change.
+    /// A comment without a value of one particular instance. Changes with different headings are not grouped.
     Heading,
     /// A changed attribute or block.
     Attribute,
     /// Other text, such as an import ID or the triggered actions.
     Detail,
-    /// The differences of a top-level attribute in the JSON. They are compared, but not shown.
+    /// The differences between the old and new JSON values of a top-level attribute. They are used to compare objects,
+    /// and are not shown.
     Json,
 }
 
@@ -52,8 +54,8 @@ pub(crate) struct Fact {
     pub(crate) name: String,
     /// Lines of a diff, such as `~ tags["a"] = "b" -> "c"`.
     pub(crate) text: String,
-    /// The text without the old values that become unknown. `None` if it has no such value, and empty if
-    /// it has nothing else.
+    /// The fact's outcome, as the module documentation defines it. `None` if no value becomes unknown. Empty if the
+    /// fact consists only of old values that become unknown.
     outcome: Option<String>,
     /// Whether the change forces a replacement.
     pub(crate) forces: bool,
@@ -78,13 +80,14 @@ impl Fact {
         Self::new(Kind::Heading, "", text, &[])
     }
 
-    /// The top-level attribute that contains it.
+    /// The top-level attribute to which the fact belongs, such as `tags` for `tags["a"]`.
     pub(crate) fn root(&self) -> &str {
         self.name.split(['.', '[']).next().unwrap_or_default()
     }
 }
 
-/// The facts without the old values that become unknown. They are compared, but not shown.
+/// Replaces the text of each fact with its outcome, and drops the facts that become empty. The result is used to
+/// compare objects, and is not shown.
 pub(crate) fn outcomes(mut facts: Vec<Fact>) -> Vec<Fact> {
     for fact in &mut facts {
         if let Some(outcome) = fact.outcome.take() {
@@ -95,8 +98,8 @@ pub(crate) fn outcomes(mut facts: Vec<Fact>) -> Vec<Fact> {
     facts
 }
 
-/// Returns the facts in the diff of one object. The second argument has the object before and after the change. Both may be
-/// null if the text shows the whole object.
+/// Returns the facts in `body`, which is the diff of one object. `before` and `after` are the object's JSON values.
+/// Both may be null if `body` shows the whole object.
 pub(crate) fn read(body: &str, [before, after]: &[Json; 2]) -> Vec<Fact> {
     let lines = outline::lines(body);
     let heading_count = lines
@@ -176,8 +179,9 @@ fn heading_fact(line: &str, text: &str) -> Fact {
         return Fact::new(Kind::Detail, *name, format!("# {line}"), &[]);
     }
 
-    // A reason repeats the instance keys of the address. They are removed, so that instances with the
-    // same reason are equal.
+    // A reason can contain the instance keys of the address. The keys are removed, so that instances with the same
+    // reason have equal facts. For example, `(because count no longer includes [2])` becomes
+    // `(because count no longer includes its key)`.
     if text.starts_with("(because ") {
         let mut reason = without_keys(text).replace(" )", " its key)");
         if text.contains("] is ") {
@@ -232,7 +236,8 @@ struct Reader<'a> {
     /// The names of the containers that are being read.
     path: Vec<&'a str>,
     before: &'a Json,
-    /// Whether only the unchanged attributes say which object is imported.
+    /// Whether the object is imported without a visible ID. Its unchanged attributes then become facts too, because
+    /// nothing else identifies the imported object.
     has_hidden_import: bool,
 }
 
@@ -242,8 +247,8 @@ impl<'a> Reader<'a> {
         let [opening, others @ ..] = lines else {
             return lines;
         };
-        // The lines of an invocation have no signs, although all of them count. They are returned unread,
-        // and become one fact.
+        // The lines of an action invocation have no signs, but none of them is mere context. They are returned unread,
+        // and `read` turns them into one fact.
         if opening.content.starts_with("action ") || opening.text.ends_with('}') {
             return lines;
         }
@@ -318,7 +323,8 @@ fn member_path<'a>(parent: &str, key: &'a str) -> Cow<'a, str> {
     }
 }
 
-/// Appends the later lines of an item to `start`, as if its sign were in the first column.
+/// Appends all lines of `item` except the first to `start`. Their indentation is reduced as if the item's sign were in
+/// the first column.
 fn text(mut start: String, item: &[Line]) -> String {
     let margin = item[0].column().saturating_sub("~ ".len());
     for line in &item[1..] {

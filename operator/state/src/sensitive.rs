@@ -11,8 +11,9 @@ use crate::model::Object;
 
 /// The attributes of an object, and a parallel tree in which `true` marks the sensitive parts.
 ///
-/// Both have the form of `before` and `before_sensitive` in `terraform show -json`. A path that does not lead to a
-/// value marks the last value that it reaches.
+/// The two results have the form of `before` and `before_sensitive` in `terraform show -json`. If a sensitive path
+/// cannot be followed to its end, the last value that it reaches is marked. A path to a missing attribute marks
+/// nothing.
 pub fn attributes_and_sensitivity(object: &Object) -> (Json, Json) {
     let mut attributes = serde_json::from_slice(&object.attributes).unwrap_or(Json::Null);
     unwrap_dynamic(&mut attributes);
@@ -22,7 +23,8 @@ pub fn attributes_and_sensitivity(object: &Object) -> (Json, Json) {
         mark(&mut flags, &attributes, &path.0);
     }
 
-    // In `terraform_data`, this output is an unmarked copy of an input that the state does not contain.
+    // In `terraform_data`, `store.output` is a copy of the write-only `store.input`. The state lists only the input as
+    // sensitive, although only the output has the value.
     if flags["store"]["input"] == true && !attributes["store"]["output"].is_null() {
         flags["store"]["output"] = true.into();
     }

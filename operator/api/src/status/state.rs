@@ -17,7 +17,7 @@ pub struct StateStatus {
     pub resource_count: i64,
     /// Size of the uncompressed state file, in bytes.
     pub bytes: i64,
-    /// Addresses of the managed resource instances, in at most 16 KiB.
+    /// Addresses of the managed resource instances. The list is truncated at 16 KiB.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<String>,
     /// Number of managed resource instances that `addresses` omits. Absent if zero.
@@ -50,7 +50,8 @@ pub struct OutputStatus {
     /// True if the output is sensitive. To read its value, set `spec.outputs.secretRef`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub sensitive: bool,
-    /// True if the output is not sensitive but contains a copy of a sensitive value. Only the outputs Secret has it.
+    /// True if the output is not declared sensitive but contains a copy of a sensitive value. Its value is then written
+    /// only to the outputs Secret.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub withheld: bool,
     /// Value as JSON. Omitted if it is sensitive or withheld, exceeds 1,000 bytes, or would take the total of all values above

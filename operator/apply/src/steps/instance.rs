@@ -86,7 +86,8 @@ impl<'a> ApplyContext<'a> {
     /// Sends a create, update or delete to the provider. The caller completes the returned progress reporter, because
     /// provisioners may follow.
     ///
-    /// Crash safety: the intent is durable before the call starts, unless the provider has no external effects.
+    /// Before the call, an *intent* is written to the journal, so that a crash leaves a record that the object may have
+    /// changed. A provider that has no external effects needs no intent.
     pub(super) async fn call_apply(
         &self,
         provider: &dyn Provider,
@@ -98,6 +99,7 @@ impl<'a> ApplyContext<'a> {
         let _permit = self.engine.permit().await;
         self.check_may_start()?;
 
+        // In a create-before-destroy replacement, the old object is deleted under the deposed key `depose_as`.
         let deposed = if activity == Activity::Delete {
             change.deposed.or(change.depose_as)
         } else {

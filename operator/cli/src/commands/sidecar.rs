@@ -1,4 +1,5 @@
-//! `ashlar sidecar`: serves a provider at a fixed address. If either process exits, so does the other.
+//! `ashlar sidecar`: starts a provider, and serves it at a fixed address. If the sidecar or the provider exits, so does
+//! the other.
 //!
 //! After SIGTERM, open connections are served until they close, because the operator in the same Pod receives the
 //! signal at the same time and still has to finish its operations. A second SIGTERM, or SIGINT, exits immediately.

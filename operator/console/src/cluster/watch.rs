@@ -10,8 +10,8 @@ use kube::{
 };
 use serde::de::DeserializeOwned;
 
-/// The API server authorizes a watch only when it starts, so each is renewed after this many seconds. That is also less
-/// than the client's read timeout.
+/// The number of seconds after which a watch is renewed. The API server authorizes a watch only when it starts, so the
+/// renewal detects that a user has lost access. The period is also shorter than the client's read timeout.
 const WATCH_SECONDS: u32 = 50;
 
 /// Yields `Ok` for each change. `Err` means that the watch has failed, or that the user has lost access.

@@ -4,11 +4,14 @@
 //!
 //! Each Notifier has one task, on the replica that owns it. The task reads Workspaces, and never writes to them.
 //!
-//! 1. `facts` reduces each Workspace's status to what messages depend on.
-//! 2. `transitions` compares the facts with the `record` of the last report, and `tracker` does so for all Workspaces.
-//! 3. Each transition adds a message to the `outbox`.
-//! 4. For Slack and Teams, Workspaces that work on one change form a *wave*, and `batch` combines their messages.
-//! 5. `sender` claims a message in the status before `worker` sends it.
+//! 1. `facts` extracts from each Workspace's status the *facts* that messages depend on.
+//! 2. `transitions` compares the facts with the Workspace's `record`, which says what was last reported. Each
+//!    difference is a *transition*. `tracker` runs this comparison for all Workspaces.
+//! 3. Each transition adds a message to the `outbox`, which is the queue of unsent messages.
+//! 4. Workspaces that become busy together, for example after one commit, form a *wave*. For Slack and Teams, `batch`
+//!    combines the messages of a wave.
+//! 5. `sender` *claims* a message: it notes in the Notifier's status that this task will send it, so that no other task
+//!    does. `worker` then sends the message.
 //!
 //! The Notifier's status stores the records, the outbox and the claim. Waves are not stored.
 //!
@@ -16,7 +19,7 @@
 //! |---|---|
 //! | `worker` | Reads the Notifier, writes its status, and sends the requests |
 //! | `selection` | Reads the Workspaces that `spec.selector` matches |
-//! | `gate`, `health`, `activity` | Parts of the facts: a plan that is stopped, a failure, and work in progress |
+//! | `gate`, `health`, `activity` | Parts of the facts: a denied or unapproved plan, a failure, and work in progress |
 //! | `waves` | Divides the busy Workspaces into waves |
 //!
 //! Only this file, `worker` and `selection` perform I/O.
@@ -24,8 +27,8 @@
 //! # Invariants
 //!
 //! - One conditional write records a transition and queues its message.
-//! - A message leaves the outbox only when it is delivered or has failed. The exception is a request for approval to a chat
-//!   service, which is withdrawn when its plan no longer awaits approval.
+//! - A message leaves the outbox only when it is delivered or has failed. The exception is a chat message that asks for
+//!   approval, which is withdrawn when its plan no longer awaits approval.
 //! - A message is sent twice only if the receiver's acknowledgement of the first request was not recorded.
 //! - A message contains no values, errors or resource addresses.
 
@@ -57,6 +60,7 @@ use crate::task::Task;
 const CONFLICT_DELAY: Duration = Duration::from_millis(100);
 const ERROR_DELAY: Duration = Duration::from_secs(2);
 
+/// Runs the task of one Notifier, until the task is stopped or the Notifier is edited or deleted.
 pub fn serve(task: Task) -> BoxFuture<'static, ()> {
     Box::pin(async move {
         match task.object::<Notifier>().await {

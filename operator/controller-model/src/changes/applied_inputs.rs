@@ -21,8 +21,9 @@ pub struct AppliedInputs {
     /// The inputs by group and name. Each provider configuration has a group for its arguments, and the group with the
     /// empty name has all other inputs. A map or object is split into one input for each part, such as `var.tags.team`.
     pub groups: BTreeMap<String, BTreeMap<String, Input>>,
-    /// The whole value of each variable that `groups` splits into parts. Null and empty parts have no entry there, so
-    /// only the whole value shows their changes. `None` if an earlier release stored these inputs.
+    /// The whole value of each variable that `groups` splits into parts. `groups` has no entry for a null or empty
+    /// part, so only the whole value reveals that such a part was added or removed. `None` if an earlier release stored
+    /// these inputs.
     #[serde(default)]
     pub collections: Option<BTreeMap<String, Input>>,
 }
@@ -44,8 +45,8 @@ impl AppliedInputs {
         for (group, current) in &self.groups {
             let earlier_inputs = earlier.groups.get(group).unwrap_or(&no_inputs);
             let mut found = differences(group, earlier_inputs, current, redactor);
-            // Earlier releases, which had no `collections`, stored the text of any provider argument that was not
-            // declared sensitive. Such a text can be a credential.
+            // If `collections` is absent, an earlier release stored `earlier`. Those releases stored the text of every
+            // provider argument that was not declared sensitive, so the text can be a credential.
             if earlier.collections.is_none() && !group.is_empty() {
                 mask_possible_credentials(&mut found);
             }
@@ -103,7 +104,8 @@ fn differences(
 
 /// The earlier and the current value as a reviewer sees them: masked if necessary, and shortened around their first difference.
 fn shown_texts(before: Option<&Input>, after: Option<&Input>, redactor: &Redactor) -> [Option<String>; 2] {
-    // Mask both values if either is masked: they are often similar, and the earlier value may now be a secret.
+    // If one value is masked, mask both, because the other is often similar enough to reveal it. Also mask both if the
+    // earlier text contains something that is now a secret.
     let inputs = [before, after];
     let earlier_text = before.and_then(|input| input.text.as_ref());
     let is_masked = inputs.iter().flatten().any(|input| input.text.is_none())

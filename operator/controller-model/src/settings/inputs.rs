@@ -45,12 +45,13 @@ pub struct RunInputs {
     /// The spec fields from which the inputs above come, without the contents of Secrets.
     #[serde(default)]
     pub settings: ProviderSettings,
-    /// The secret strings in the outputs of other Workspaces that these variables refer to. Those outputs are not
-    /// marked as sensitive; see [`crate::states::withheld`].
+    /// Secrets that `variables` received from the outputs of other Workspaces. Those outputs contain a secret although
+    /// they are not marked as sensitive; see [`crate::states::withheld`].
     #[serde(default)]
     pub withheld: Vec<NamedSecret>,
-    /// The names of the variables whose values a destroy can no longer read. The empty name means that a whole Secret or
-    /// ConfigMap is unavailable, which could have set any variable.
+    /// The names of the variables whose values could not be read, for example because their Secret was deleted. A
+    /// destroy may not need them, so it is not stopped by that. The empty name stands for a whole unavailable Secret or
+    /// ConfigMap, which could have set any variable.
     #[serde(default)]
     pub unavailable: BTreeSet<String>,
     /// The settings of the run's Job. `None` if the run executes in the operator.
@@ -59,7 +60,8 @@ pub struct RunInputs {
     pub redactor: Redactor,
 }
 
-/// The provider inputs that an approval binds, by the name of their field, such as `env.AWS_REGION`.
+/// The provider inputs that a plan's digest covers, so that an approval is valid only for these values. Each key is the
+/// name of a field, such as `env.AWS_REGION`.
 pub type ProviderSettings = BTreeMap<String, Setting>;
 
 /// The value of a provider setting. Its encoding is part of plan digests.
@@ -95,7 +97,8 @@ impl RunInputs {
                 .any(|file| matches!(file.content, FileContent::Token { .. }))
     }
 
-    /// Whether a destroy can no longer read the variable, or a whole Secret or ConfigMap that could override its value.
+    /// Whether the variable's value may be missing or wrong. Either the variable itself is unavailable, or a whole
+    /// Secret or ConfigMap that could override it is unavailable.
     pub fn may_lack_variable(&self, name: &str) -> bool {
         let value = self.variables.get(name);
         let has_highest_precedence = value.is_some_and(|value| value.precedence == Precedence::Variables);
@@ -110,7 +113,7 @@ impl RunInputs {
             .chain(self.providers.iter().flat_map(|provider| &provider.files))
     }
 
-    /// The environment variables of all providers whose values come from Secrets.
+    /// The environment variables whose values come from Secrets. This includes those that only one provider receives.
     pub fn secret_env(&self) -> impl Iterator<Item = &EnvVar> {
         let provider_env = self.providers.iter().flat_map(|provider| &provider.env);
         self.env.iter().chain(provider_env).filter(|variable| {
@@ -149,7 +152,7 @@ impl RunInputs {
 /// Why the inputs of a Workspace are unavailable. Each message consists of whole sentences.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum InputError {
-    /// An input is missing, and no change to a particular object would supply it.
+    /// An input is missing, and there is no particular object to watch for it.
     #[error("{0}")]
     Missing(String),
     /// A referenced object, key or output does not exist. A watch reports when it appears in one of the `objects`.

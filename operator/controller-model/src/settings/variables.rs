@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use ashlar_value::{Type, Value, json, msgpack};
 use serde::{Deserialize, Serialize};
 
-/// Values by variable name. A document that sets several variables has a key that starts with NUL.
+/// Values by variable name. An entry can also be a *document*, such as a `.tfvars` file, which sets several variables.
+/// The key of a document starts with NUL.
 pub type RawValues = BTreeMap<String, RawValue>;
 
 /// Whether a key of [`RawValues`] belongs to a document instead of a single variable.
@@ -21,10 +22,12 @@ pub struct RawValue {
     pub sensitive: bool,
     #[serde(default)]
     pub is_from_secret: bool,
-    /// Where the value was set. For a Secret, this text enters plan digests.
+    /// Describes where the value was set. For a value from a Secret, plan digests can include this text, so its wording
+    /// must not change.
     pub location: String,
     pub precedence: Precedence,
-    /// Whether a `key` of `spec.variablesFrom` selected it, so that an undeclared variable is probably a mistake.
+    /// Whether an entry of `spec.variablesFrom` selected this value by its `key`. The user then asked for this
+    /// particular value, so it is probably a mistake if the module does not declare the variable.
     #[serde(default)]
     pub is_selected: bool,
 }
@@ -43,10 +46,11 @@ pub enum Syntax {
     JsonObject,
     /// JSON that includes the type of the value.
     Typed,
-    /// Data that is not UTF-8, and that is an error only if the module declares its variable. The text is empty.
+    /// Data that is not UTF-8. The text is empty. Such a value is an error only if the module declares its variable.
     Binary,
-    /// A planned output that is wholly or partly unknown, as hexadecimal MessagePack with its type. Only previews have one.
-    /// A Job of an earlier release cannot decode such a request, and fails.
+    /// A planned output of another Workspace that is wholly or partly unknown, as hexadecimal MessagePack with its
+    /// type. Only previews have such values. A Job of an earlier release fails if its request contains one, because it
+    /// cannot decode this variant.
     Unknown,
 }
 
@@ -86,7 +90,7 @@ pub enum Precedence {
     Variables,
 }
 
-/// The content to hash.
+/// The parts of `values` that are hashed: the name, syntax, sensitivity and text of each value.
 pub fn value_parts(values: &RawValues) -> impl Iterator<Item = (&[u8], &[u8])> {
     values.iter().flat_map(|(name, value)| {
         let syntax = match value.syntax {

@@ -28,13 +28,15 @@ impl ListedFiles {
         self.variables.is_empty() && self.backend.is_empty()
     }
 
-    /// The valid entries, relative to a source whose root module is in `root`.
+    /// The paths of the listed files, relative to the top of the source. `root` is the directory of the root module. An
+    /// entry that is not a path inside the source is skipped.
     pub fn paths(&self, root: &str) -> impl Iterator<Item = String> {
         let names = self.variables.iter().chain(&self.backend);
         names.filter_map(move |name| source_path(root, name))
     }
 
-    /// Whether the spec lists files of this kind but not this file, which therefore belongs to another environment.
+    /// Whether the file at `path` belongs to another environment. That is assumed if the spec lists files of the same
+    /// kind, but not this one. For example, listing only `prod.tfvars` excludes `dev.tfvars`.
     pub fn excludes(&self, root: &str, path: &str) -> bool {
         let is_same_kind = (!self.variables.is_empty() && is_optional_variable_file(path))
             || (!self.backend.is_empty() && path.ends_with(".tfbackend"));
@@ -42,7 +44,7 @@ impl ListedFiles {
     }
 }
 
-/// Whether this is a variable file of the source that is loaded only on request.
+/// Whether `path` is a variable file that is not loaded automatically. The files of downloaded modules do not count.
 pub fn is_optional_variable_file(path: &str) -> bool {
     let is_variable_file = path.ends_with(".tfvars") || path.ends_with(".tfvars.json");
     let is_loaded_automatically = path.rsplit('/').next().and_then(auto_tfvars_order).is_some();

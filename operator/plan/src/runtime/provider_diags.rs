@@ -12,8 +12,8 @@ pub fn locate_all(diags: Vec<ProviderDiag>, body: &Body, address: &dyn fmt::Disp
     locate_optional(diags, Some(body), address)
 }
 
-/// Like [`locate_all`]. Without a body, diagnostics have no range or address, except that a failed call always names
-/// `address`.
+/// Like [`locate_all`], but the block may be absent. Without a body, diagnostics get no range or address. The exception
+/// is a call that had no valid response: its detail always names `address`.
 pub fn locate_optional(diags: Vec<ProviderDiag>, body: Option<&Body>, address: &dyn fmt::Display) -> Diags {
     diags
         .into_iter()

@@ -36,8 +36,9 @@ pub(super) struct ExitReport {
     frames: Vec<String>,
     /// The line before the current one. Go prints a frame as two lines: the call, and then its location.
     previous_line: String,
-    /// The last plain lines of the output, which can explain a failed start. Collection ends at the first debug or trace
-    /// entry, because such an entry can continue on further lines that look like plain ones.
+    /// The last lines of the output other than JSON log entries. They can explain a failed start. Collection ends at
+    /// the first debug or trace entry, because such an entry can span several lines, and its later lines cannot be
+    /// distinguished from ordinary output.
     startup: VecDeque<String>,
     saw_debug_entry: bool,
 }

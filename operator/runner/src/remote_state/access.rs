@@ -1,4 +1,5 @@
-//! Connects to state backends with the credentials and the address policy of one run.
+//! Connects to state backends with the credentials of one run, and with its *address policy*, which limits the hosts
+//! that the run may connect to.
 //!
 //! A backend's settings can come from the run's environment variables, or from the *private inputs* of a provider: the
 //! variables and files that only this provider receives. For example, the `s3` backend can use the `AWS_` variables of
@@ -100,7 +101,8 @@ impl BackendAccess {
             providers: credentials
                 .map(|files| files.providers.clone())
                 .unwrap_or_default(),
-            // One address policy covers all connections that a configuration makes this process open.
+            // Backends use the address policy of provisioners, because in both cases the configuration chooses the host
+            // that this process connects to.
             egress: settings.provisioners.reach.clone(),
             limits,
             tenant: None,
@@ -108,8 +110,9 @@ impl BackendAccess {
         }
     }
 
-    /// Names the tenant for which the client downloads. Large downloads in this process then wait for each other, but a slow
-    /// server delays only its own tenant: see [`BackendClient::with_tenant`]. Call this before [`Self::client`].
+    /// Names the tenant for which the client downloads, and enables a memory limit that all such clients in this
+    /// process share. A large download then waits for free capacity. A slow server delays only the downloads of its own
+    /// tenant: see [`BackendClient::with_tenant`]. Call this before [`Self::client`].
     pub fn with_tenant(mut self, tenant: &str) -> Self {
         self.tenant = Some(tenant.to_owned());
         self
@@ -135,8 +138,8 @@ impl BackendAccess {
         client.as_ref().map_err(Clone::clone)
     }
 
-    /// The variables and files for a backend of type `kind`. They include the inputs of the first provider that sets one
-    /// of the backend's variables, trying the built-in provider before the cloud's provider.
+    /// The variables and files for a backend of type `kind`. They include the private inputs of at most one provider:
+    /// the first that sets one of the backend's variables. The built-in provider is tried before the cloud's providers.
     pub fn environment(&self, kind: &str) -> impl BackendEnvironment + use<> {
         let backend = BACKENDS.iter().find(|backend| backend.name == kind);
         RunEnvironment {

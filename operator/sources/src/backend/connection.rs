@@ -80,7 +80,8 @@ impl Connection {
 
     pub(super) async fn download(&self, mut response: Response) -> Result<Download> {
         let limit = usize::try_from(self.client.limits.package_bytes).unwrap_or(usize::MAX);
-        // A restarted download replaces the headers, so the body is read first.
+        // If reading the body is interrupted, the download restarts and the response gets new headers. Take the headers
+        // only afterwards, so that they describe the same version as the body.
         let bytes = response.read_limited(limit).await?;
         Ok(Download {
             bytes,
@@ -96,7 +97,8 @@ impl Download {
         set_header(&mut self.headers, "etag", &etag)
     }
 
-    /// The value of the header on which a write is conditional.
+    /// The value of the header `name`, which identifies the object's version. A conditional write needs that value, so
+    /// a missing header is an error.
     pub(super) fn version(&self, name: &str) -> Result<&str> {
         let value = self.headers.get(name).and_then(|value| value.to_str().ok());
         value.ok_or_else(|| {

@@ -1,6 +1,7 @@
 //! The serde types of the state file, version 4.
 //!
-//! They alone define the file's field names and order. The model does not implement serde traits.
+//! Only these types define the file's field names and order. The crate's in-memory types, such as `State`, do not
+//! implement serde traits.
 //! Behavior reference: Terraform `internal/states/statefile/version4.go`.
 
 use std::{borrow::Cow, collections::BTreeMap};
@@ -73,8 +74,8 @@ impl<'a> VersionFields<'a> {
     }
 }
 
-/// A whole state file. `R` converts the sequence of [`Resource`]s one at a time, so that they are never all in memory in
-/// this form.
+/// A whole state file. `R` is the type of the resource list. It reads or writes one [`Resource`] at a time, so that the
+/// whole list is never in memory in this form.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct File<'a, R> {
     pub(crate) version: u64,
@@ -163,7 +164,8 @@ pub(crate) struct Instance<'a> {
     pub(crate) skip_destroy: bool,
 }
 
-/// A list of resource addresses. Many objects have the same list, which is then parsed once.
+/// A list of resource addresses. A list that is read from a file stays unparsed at first, so that a list that many
+/// objects share is parsed only once.
 pub(crate) enum Dependencies<'a> {
     Unparsed(&'a RawValue),
     Parsed(&'a [ConfigResource]),

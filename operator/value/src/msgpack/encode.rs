@@ -13,9 +13,10 @@ use crate::{
 
 use super::{REFINEMENT_EXT, key};
 
-/// An unknown value without refinements.
+/// An unknown value without *refinements*, which are known facts about it, such as a string prefix or number bounds.
 const PLAIN_UNKNOWN: [u8; 3] = [0xd4, 0, 0];
-/// Longer number bounds are omitted, because decoders reject more than 1,024 bytes of refinements.
+/// A number bound whose encoding is longer than this is omitted, because decoders reject more than 1,024 bytes of
+/// refinements.
 const MAX_BOUND_BYTES: usize = 500;
 /// Longer string prefixes are truncated, to stay within the same limit.
 const MAX_PREFIX_BYTES: usize = 256;
@@ -28,7 +29,8 @@ pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
     Ok(out.into_vec())
 }
 
-/// Writes a value that is inside `depth` containers, with its own type if the declared type is dynamic.
+/// Writes a value that is inside `depth` containers. If the declared type is dynamic, the value's actual type is
+/// written before the value.
 fn write_value(value: &Value, declared: &Type, depth: usize, out: &mut ByteBuf) -> Result<(), Failure> {
     if depth > DEPTH_LIMIT {
         return Err("the value is nested too deeply".into());
@@ -88,7 +90,8 @@ fn write_leaf(data: &Data, out: &mut ByteBuf) -> Result<(), Failure> {
                 out.as_mut_vec().extend_from_slice(&payload);
             }
         }
-        // A null, or a container that a malformed collection declares as another kind.
+        // A null. This arm also matches a container of another kind than its declared type, which occurs only inside a
+        // malformed collection.
         _ => {
             let Ok(()) = encode::write_nil(out);
         }
@@ -96,7 +99,8 @@ fn write_leaf(data: &Data, out: &mut ByteBuf) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes a number as text unless it is a 64-bit integer, or a non-integer that `f64` holds exactly.
+/// Writes a number as a 64-bit integer if it is one, or as a float if it is a fraction that `f64` holds exactly. Any
+/// other number is written as text.
 fn write_number(number: &Number, out: &mut ByteBuf) {
     if let Some(integer) = number.to_i64() {
         let Ok(_) = encode::write_sint(out, integer);
@@ -146,8 +150,8 @@ fn encode_refinement(refinement: &Refinement) -> Vec<u8> {
     payload.into_vec()
 }
 
-/// Writes the key of a new entry, and returns `map` for writing its value. The map must have at most 15 entries, so that its
-/// first byte holds their count, which this increments.
+/// Writes the key of a new entry, and returns `map` for writing its value. Also increments the entry count in the map's
+/// first byte. That byte can count at most 15 entries, so the map must not have more.
 fn add_key(map: &mut ByteBuf, key: i64) -> &mut ByteBuf {
     match map.as_mut_vec().first_mut() {
         Some(header) => *header += 1,

@@ -115,7 +115,8 @@ impl<'a> Downloader<'a> {
         ))
     }
 
-    /// Selects the Git client. Only the built-in one can use a Secret, and only the `git` program has the user's credentials.
+    /// Returns a fetcher with the right Git client. Credentials from a Secret need the built-in client. Without a
+    /// Secret, the `git` program is used, because only that program has the user's own credentials.
     fn fetcher(&self, has_secret: bool) -> Fetcher {
         let fetcher = self.fetcher.clone();
         if has_secret {
@@ -125,6 +126,8 @@ impl<'a> Downloader<'a> {
         }
     }
 
+    /// Reads the credentials from the referenced Secret. Returns `None` if there is no reference, or if the manifests
+    /// lack the Secret. `field` is the spec field that messages name.
     fn credentials(&self, field: &str, reference: Option<&SecretRef>) -> anyhow::Result<Option<Credentials>> {
         let Some(SecretRef { name }) = reference else {
             return Ok(None);

@@ -52,9 +52,9 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     warn_about_differences(spec, printer);
 
     let scratch = create_temp_dir()?;
-    let temporary = create_temp_dir()?;
-    remove_on_signal([scratch.path().to_owned(), temporary.path().to_owned()])?;
-    let workdir = temporary.path().canonicalize()?;
+    let source_copy = create_temp_dir()?;
+    remove_on_signal([scratch.path().to_owned(), source_copy.path().to_owned()])?;
+    let workdir = source_copy.path().canonicalize()?;
     let downloader = Downloader::new(&manifests, scratch.path(), printer)?;
     let modules = Modules::Fetched(downloader.modules()?);
     let source_view = match (preview.files(), &args.preview.source_dir) {
@@ -93,7 +93,8 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         options: preview.options().clone(),
         state,
         folder: root.clone(),
-        // File access is confined to the copy of the source, and `held` describes which parts of the source it has.
+        // `confines` restricts file access to the copy of the source. The copy can lack some entries of the source, and
+        // `held` describes which parts are present.
         confines: Some(workdir),
         held: source_view.into_iter().map(Into::into).collect(),
         upgrade: args.run.download.upgrade,
@@ -108,6 +109,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     let mut outcome = plan_with(&settings, request, &*progress::reporter(printer), extensions).await;
 
     preview.suggest_variable_files(&unresolved_root, &mut outcome.diags);
+    // The user has supplied a state, so omit the warning that the module's `backend` block has no effect.
     if has_state {
         outcome.diags = outcome
             .diags

@@ -1,9 +1,11 @@
-//! Selects the variable files, backend settings and Terraform workspace. If there is a choice, the user must make it.
+//! Selects the variable files, backend settings and Terraform workspace of a module.
 //!
-//! Together they form an *environment*, which selects one state of a module. `create` calls [`Environment::select`] for
-//! a single root module. It starts from the options, and adds only the files that are unambiguous. `catalog` supplies
-//! the *candidates*, which are the files that the module may use. A *pairing* is a group of candidates whose names
-//! suggest one environment.
+//! Together they form an *environment*, which selects one state of the module. `create` calls [`Environment::select`]
+//! for a single root module. That function starts from the command-line options, and adds only the files that are
+//! unambiguous. If several files could apply, the user must choose.
+//!
+//! `catalog` supplies the *candidates*, which are the files that the module may use. A *pairing* is a group of
+//! candidates whose names suggest one environment.
 
 use std::collections::BTreeSet;
 
@@ -70,8 +72,8 @@ impl Environment {
         let mut environment = Self::default();
         environment.add_options(checkout, module, args)?;
 
-        // A selected workspace suggests that the module has several states. The exception is a backend that names a single
-        // workspace, because Terraform records that one as selected too.
+        // If the checkout has selected a Terraform workspace, the module probably has several states. The exception is
+        // a backend that names its only workspace, because Terraform also records that workspace as selected.
         if environment.terraform_workspace.is_none()
             && !module.backend_arguments.contains_key("workspaces.name")
             && let Some(selected) = terraform_workspace::selected(checkout)
@@ -107,8 +109,8 @@ impl Environment {
         Ok(())
     }
 
-    /// If the options identify one environment by its files or its Terraform workspace, adds its other files. For example,
-    /// `--var-file vars/prod.tfvars` adds the backend file `backends/prod.hcl`.
+    /// If the options identify one environment by its files or its Terraform workspace, adds the remaining files of
+    /// that environment. For example, `--var-file vars/prod.tfvars` adds the backend file `backends/prod.hcl`.
     fn add_partner(&mut self, pairings: &[Pairing], notes: &mut Vec<Note>) {
         let workspace = &self.terraform_workspace;
         let has_options =
@@ -124,6 +126,7 @@ impl Environment {
         let [pairing] = named[..] else {
             return;
         };
+        // `choices` lists further files that the environment may need. The user must decide on those.
         if !has_options || !self.backend.settings.is_empty() || !pairing.choices.is_empty() {
             return;
         }
@@ -166,7 +169,8 @@ impl Environment {
         }
     }
 
-    /// Selects the module's own variable file and backend file if there is no choice, and fails if there is one.
+    /// Selects a variable file and a backend file from the module's own directory. Fails if the files suggest several
+    /// environments, so that the user must choose one.
     fn detect_files(
         &mut self,
         checkout: &Checkout,
@@ -176,18 +180,18 @@ impl Environment {
     ) -> anyhow::Result<()> {
         let variables = files(candidates, Relation::Inside, FileKind::Variables);
         let backends = files(candidates, Relation::Inside, FileKind::Backend);
-        let is_only = |found: &[String], named: &[String]| {
+        let is_at_most_one_file = |found: &[String], named: &[String]| {
             found.iter().chain(named).collect::<BTreeSet<_>>().len() <= 1
         };
-        let has_one_environment = is_only(&variables, &self.variable_files)
-            && is_only(&backends, &self.backend.files)
+        let has_one_environment = is_at_most_one_file(&variables, &self.variable_files)
+            && is_at_most_one_file(&backends, &self.backend.files)
             && self.backend.settings.is_empty()
             && self.terraform_workspace.is_none();
 
         let mut choices = Vec::new();
         if self.variable_files.is_empty() && !variables.is_empty() {
-            // Select the file only if it sets a required variable. Otherwise the module also works without it, and its
-            // defaults may be a second environment.
+            // Select the file only if it sets a required variable. If it sets none, the module also works without the
+            // file, and the variables' defaults may be a second environment.
             if has_one_environment
                 && module.unset_variables(checkout, &variables)? != module.unset_variables(checkout, &[])?
             {

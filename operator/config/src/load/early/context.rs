@@ -1,5 +1,8 @@
-//! The function context for early evaluation. If the resolver supplies no files, an expression that reads one is
-//! unknown instead of invalid.
+//! The function context for *early evaluation*, which computes the values that are needed while modules are still being
+//! loaded, such as their sources.
+//!
+//! Functions read files through the module resolver. If the resolver offers no file access, an expression that reads a
+//! file is unknown instead of invalid.
 
 use std::sync::{
     Arc,

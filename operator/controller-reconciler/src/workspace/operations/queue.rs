@@ -1,4 +1,7 @@
 //! Sorts the verified Operations of a Workspace into those that have a result and those that wait. Pure.
+//!
+//! An Operation is *verified* if the admission policy has checked it. `intake` examines each new Operation, and gives
+//! it its first phase.
 
 use ashlar_api::{
     Mode, Operation,
@@ -30,7 +33,7 @@ impl Transition {
 /// The accepted Operations that edit the state.
 #[derive(Default)]
 pub(crate) struct Queue {
-    /// The Operations whose status does not show their result yet.
+    /// The Operations that have a result which their status does not show yet, each with that result.
     pub(super) concluded: Vec<(Operation, Transition)>,
     /// The Operations that have yet to edit the state, in order.
     pub(super) pending: Vec<Operation>,
@@ -39,7 +42,8 @@ pub(crate) struct Queue {
 }
 
 impl Queue {
-    /// `completed` is the record in the state. `is_cancelled` is set if the status records a cancellation.
+    /// `completed` lists the Operations whose changes the stored state already contains. `is_cancelled` is set if the
+    /// Workspace's status records a cancellation.
     pub(crate) fn new(
         operations: Vec<Operation>,
         completed: &[CompletedOperation],
@@ -66,7 +70,7 @@ impl Queue {
         queue
     }
 
-    /// The result of an edit, or `None` if it is still pending.
+    /// The result of an Operation that edits the state, or `None` if the Operation is still pending.
     fn conclusion(
         &self,
         operation: &Operation,
@@ -101,7 +105,8 @@ impl Queue {
         Some(Transition::new(Failed, failure))
     }
 
-    /// Moves the Operations that restore the state to the front. No other can run while the state conflicts with the expected one.
+    /// Moves the Operations that restore the state to the front. Call this if the stored state is lost or is not the
+    /// expected one, because no other Operation can run until it is restored.
     pub(crate) fn prefer_restore(&mut self) {
         self.pending
             .sort_by_key(|operation| !operation.spec.ty.restores_state());
@@ -131,7 +136,8 @@ pub(super) fn is_running_cancellation(operation: &Operation) -> bool {
     operation.spec.ty == OperationType::Cancel && phase(operation) == Some(Running)
 }
 
-/// Whether the Operation is verified and unfinished, and is not a restored copy.
+/// Whether the Operation is verified and unfinished, and was not restored from a backup. A restored copy has a new UID,
+/// which differs from the one in its annotation.
 fn is_accepted(operation: &Operation) -> bool {
     phase(operation).is_some_and(|phase| !phase.is_final())
         && operation.annotations().get(ORIGINAL_UID) == operation.metadata.uid.as_ref()

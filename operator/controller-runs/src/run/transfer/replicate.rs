@@ -1,4 +1,6 @@
-//! The run that checks the replica between applies, and writes the states that no apply has replicated.
+//! The run that checks the replica between applies, and updates it if it is behind the stored state.
+//!
+//! The *replica* is the copy of the state in an object store, which `spec.state.replica` selects.
 
 use ashlar_controller_model::{
     run::{
@@ -17,6 +19,7 @@ use super::{
 };
 use crate::run::{context::session::RunSession, lock::LockedState};
 
+/// `is_current` is whether the stored state was already replicated, so that the replica probably needs no update.
 pub(in crate::run) async fn run(
     session: &RunSession,
     params: &BackendParams,
@@ -39,7 +42,8 @@ pub(in crate::run) async fn run(
     })
 }
 
-/// Brings the replica up to date. It is read first, so that neither an outage nor a routine check locks the state.
+/// Brings the replica up to date. The replica is read before the state is locked, so that no lock is taken if the
+/// replica is unreachable or already up to date.
 async fn update(
     session: &RunSession,
     replica: &Replica<'_>,

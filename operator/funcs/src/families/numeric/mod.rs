@@ -116,7 +116,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
 ];
 
-/// Limits the time that `parseint` takes, which is quadratic.
+/// The most digits that `parseint` accepts. Its running time is quadratic in their number.
 const MAX_DIGITS: usize = 100_000;
 const MAX_RANGE_LENGTH: usize = 1024;
 
@@ -132,7 +132,7 @@ fn from_float(result: f64) -> Result<Value, FuncError> {
     }
 }
 
-/// The first argument that no other exceeds in `direction`.
+/// The largest argument if `direction` is `Greater`, or the smallest if it is `Less`. The first one wins a tie.
 fn extremum(args: &Args<'_>, direction: Ordering) -> Result<Value, FuncError> {
     args.rest(0)
         .iter()
@@ -241,7 +241,8 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
         _ => {}
     }
 
-    // The terms continue for as long as they are on the same side of the end as the start.
+    // `side` says whether the start is below or above the end. The list stops at the first term that reaches or passes
+    // the end, and excludes that term.
     let mut terms = Vec::new();
     let mut term = start;
     while term.compare(end) == side {

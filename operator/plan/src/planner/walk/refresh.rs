@@ -1,9 +1,12 @@
 //! Decides which objects a walk with a minimal refresh reads, and records whether they have drifted.
 //!
 //! A full refresh reads every object from its provider before planning it. A *minimal refresh* plans each object from
-//! its stored value first, and reads it only if that results in a change. `planner/minimal` describes the whole
-//! procedure, including the case in which the walk is repeated. [`RefreshScope`] defines the two variants, `Changed`
-//! and `Referenced`.
+//! its stored value first, and reads the object only if that plan has a change. It has two variants in
+//! [`RefreshScope`]:
+//!
+//! - `Changed` is Terraform's `-minimal-refresh`.
+//! - `Referenced` also reads the objects that changes refer to. If one of them differs from its stored value, the walk
+//!   is repeated. `planner/minimal` describes that procedure.
 //!
 //! Behavior reference: Terraform `context_plan_minimal_refresh_test.go`.
 
@@ -33,7 +36,7 @@ use crate::{
 
 /// The objects that a walk reads.
 pub(crate) struct RefreshPolicy {
-    /// The requested scope, or `All` if it does not apply to this plan.
+    /// The requested scope. It is `All` if this kind of plan, such as a destroy, cannot have a minimal refresh.
     pub(crate) scope: RefreshScope,
     /// The objects whose stored values an earlier walk found to be outdated. They are read even if they need no change.
     pub(crate) outdated: HashSet<ResourceInstance>,
@@ -69,7 +72,7 @@ impl PlanWalk<'_, '_> {
         triggered: Result<bool, Diags>,
         records: &mut Vec<Record>,
     ) -> Result<Outcome, Diags> {
-        // Only a refresh-only plan needs this flag, and it never has a minimal refresh.
+        // `plan_managed` uses `absent` only in a refresh-only plan, and such a plan never has a minimal refresh.
         let absent = false;
         let plan =
             |options| instance.plan_managed(stored, importing, None, options, triggered.clone(), absent);
@@ -89,8 +92,9 @@ impl PlanWalk<'_, '_> {
             && self.refresh.scope == RefreshScope::Referenced
         {
             // Other resources routinely change the computed attributes of an object, such as the policies of a role. A
-            // difference therefore counts only if the object needed a change before or after the read.
-            // If `plans_first` is true, the first plan had a change, or the function would have returned.
+            // difference therefore counts as drift only if the object needed a change before or after the read.
+            //
+            // `plans_first` implies a change before the read, because the function has otherwise returned above.
             let needed_change = plans_first || has_change(&outcome);
             let has_drifted =
                 needed_change && differs(previous, outcome.refreshed.as_ref(), instance.schema)?;
@@ -114,15 +118,15 @@ impl PlanWalk<'_, '_> {
             let resource = self.state.resources.get(&address.resource);
             resource.is_some_and(|resource| resource.provider_of(&address.key) != instance.provider)
         };
+        // The objects of a *local provider* are local files, or exist only in the state. Such a provider detects
+        // changes only during a read: for example, that an archive has new source files, or that a rotation is due.
         self.refresh.outdated.contains(address)
-// A local provider detects changes only during a read: for example, new source files of an archive, or that a
-// rotation is due.
-|| instance.provider.provider.is_local()
-|| self.moves.from.contains_key(address)
-|| has_new_provider()
+            || instance.provider.provider.is_local()
+            || self.moves.from.contains_key(address)
+            || has_new_provider()
     }
 
-    /// Upgrades an orphaned or deposed object, and reads it if the scope includes it.
+    /// Upgrades an orphaned or deposed object to the current schema, and reads it if the scope includes it.
     pub(super) async fn read_removal(
         &self,
         removal: &Removal<'_, '_>,
@@ -146,7 +150,7 @@ impl PlanWalk<'_, '_> {
     }
 }
 
-/// Whether a read found an object missing, or found more than a normalization of its attributes.
+/// Whether a read found that the object is missing or has changed. A mere normalization of its attributes is no change.
 pub(crate) fn differs(
     stored: &DecodedObject,
     read: Option<&DecodedObject>,

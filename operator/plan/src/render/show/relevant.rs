@@ -128,8 +128,8 @@ impl<'a> Search<'a> {
     }
 
     /// Records references, and queues those that have not been seen before.
-    fn add(&mut self, module: &ModuleInstance, enclosing: Option<&Resource>, results: Vec<Reference<'a>>) {
-        for reference in results {
+    fn add(&mut self, module: &ModuleInstance, enclosing: Option<&Resource>, found: Vec<Reference<'a>>) {
+        for reference in found {
             self.record_attribute(module, &reference);
             let repeats = matches!(reference.subject, Subject::Each(_) | Subject::Count(_));
             let enclosing = if repeats { enclosing } else { None };
@@ -208,21 +208,23 @@ impl<'a> Search<'a> {
     }
 
     fn visit_resource(&mut self, module: &ModuleInstance, resource: &Resource, steps: &[Step]) {
-        let results = self
+        let found = self
             .find_resource(module, resource)
             .and_then(|(config, schema)| references_at(&[&config.body], schema, steps));
-        self.add(module, Some(resource), results.unwrap_or_default());
+        self.add(module, Some(resource), found.unwrap_or_default());
     }
 }
 
 /// Returns the references in the part of `bodies` that `steps` select, including those of enclosing `dynamic` blocks.
+/// `bodies` are the blocks of one type, and `steps` are the remaining steps of a reference into them.
 /// Returns `None` if the steps continue into a block that is not configured.
 fn references_at<'a>(bodies: &[&'a Body], schema: &'a Block, steps: &[Step]) -> Option<Vec<Reference<'a>>> {
     if bodies.is_empty() {
         return steps.is_empty().then(Vec::new);
     }
 
-    // The name of a repeatable block does not narrow the selection.
+    // A step *narrows* the selection if it names an argument, or a nested block that can occur only once. The name of a
+    // repeatable block is skipped.
     let narrows = |name: &str| {
         let nested = schema.blocks.get(name);
         nested.is_none_or(|nested| nested.nesting.is_one())
@@ -242,6 +244,7 @@ fn references_at<'a>(bodies: &[&'a Body], schema: &'a Block, steps: &[Step]) -> 
         return Some(results.collect());
     };
 
+    // `generators` are the `for_each` and `labels` expressions of the `dynamic` blocks among the selected blocks.
     let (inner, generators): (Vec<_>, Vec<_>) = bodies
         .iter()
         .map(|body| nested_bodies(body, schema, &name))

@@ -26,7 +26,8 @@ use crate::{
 
 /// The annotation that names the replica which holds a lock. A stored format.
 ///
-/// It is valid only for the lock with the ID `id`. Another tool that unlocks the Lease can leave it behind.
+/// Another tool that unlocks the Lease can leave the annotation behind. It is therefore valid only while the Lease
+/// holds the lock with the ID `id`.
 #[derive(Serialize, Deserialize)]
 struct LockedBy {
     id: String,
@@ -68,11 +69,12 @@ pub(super) struct Contender<'a> {
 
 /// The next step of acquiring a lock.
 pub(super) enum Step {
-    /// Write the Lease. Holds the previous holder if this is a takeover from another client.
+    /// Write the Lease. The value is the previous holder, if this is a takeover from another client.
     Take(Option<Holder>),
-    /// An earlier write succeeded, although its response was lost.
+    /// The lock is already this client's: an earlier write succeeded, although its response was lost.
     Resume,
-    /// Wait for a renewal and read the Lease again. It may only appear expired because the clocks differ.
+    /// Wait long enough for a live holder to renew the Lease, and read it again. Clock skew can make a Lease appear
+    /// expired although it is still renewed.
     Observe(Holder),
     /// Leave the lock to its holder.
     Yield(Holder),
@@ -83,7 +85,8 @@ pub(super) fn next_step(status: LeaseStatus, contender: Contender<'_>) -> Step {
         LeaseStatus::Free => Step::Take(None),
         LeaseStatus::HeldBySelf => Step::Resume,
         LeaseStatus::Held(holder) => Step::Yield(holder),
-        // A command has no liveness Lease, so the lock's Lease is the only evidence.
+        // The holder is a CLI command, which has no liveness Lease. Only its renewals of the lock show whether it is
+        // alive.
         LeaseStatus::Expired(holder) if holder.replica.is_none() => take_over(holder, contender.is_unchanged),
         LeaseStatus::Expired(holder) if contender.replica.is_none() => Step::Yield(holder),
         // The expired lock is this replica's own. A replica has at most one run per state, so the run that took the lock
@@ -122,8 +125,8 @@ pub(super) fn classify(lease: Option<&Lease>, own_id: &str, time: Timestamp) -> 
         .and_then(LockInfo::from_json)
         .unwrap_or_default();
     if info.id != id {
-        // The annotation describes an earlier lock. Its `info` may have the mark that makes a lock expire, which must not
-        // apply to the current lock.
+        // The annotation describes an earlier lock. Its `info` field may mark that lock as one that can expire (see
+        // `LockInfo::expiring`). The mark must not apply to the current lock.
         info.info.clear();
         id.clone_into(&mut info.id);
     }

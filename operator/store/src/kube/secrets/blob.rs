@@ -1,13 +1,14 @@
 //! A Secret entry that holds either a compressed state or, if that is too large, a pointer to its chunks.
 //!
-//! A pointer is not a gzip stream, so Terraform fails on it instead of finding no state.
+//! A *chunk* is a piece of the state in a Secret of its own, and the *manifest* identifies the chunks. A pointer is not
+//! a gzip stream, so Terraform fails when it reads one. That keeps Terraform from treating the state as empty.
 
 use serde::{Deserialize, Serialize};
 
 use super::chunks::{CHUNK_BYTES, Chunks, Manifest, split};
 use crate::kube::api::request::{StoreError, StoreResult};
 
-/// The entry that stands for data in chunks. A stored format.
+/// The value of an entry whose data is stored in chunks. A stored format.
 #[derive(Serialize, Deserialize)]
 struct Pointer {
     note: String,
@@ -37,7 +38,8 @@ pub(crate) async fn store(
     Ok((json, Some(pointer.manifest)))
 }
 
-/// Returns the bytes that [`store`] received, and their chunks.
+/// Reverses [`store`]: returns the original bytes for the entry's `value`, and the manifest of any chunks. `object`
+/// names the data in an error.
 pub(crate) async fn load(
     chunks: &Chunks,
     object: &str,

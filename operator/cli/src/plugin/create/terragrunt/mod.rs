@@ -1,8 +1,9 @@
-//! Converts a Terragrunt unit. Terragrunt evaluates it (`render`), and `trace` determines which values can be printed.
+//! Converts a Terragrunt unit to a Workspace manifest. `render` has Terragrunt evaluate the unit, and `trace`
+//! determines which of the resulting values can be printed in the manifest.
 //!
-//! A *unit* is a directory with a `terragrunt.hcl`. A value is *public*, and is printed, only if it can be traced to committed
-//! files. Any other value is *withheld*, and leaves something in the Workspace that prevents a plan: a reference to a Secret, a
-//! placeholder, or a required variable.
+//! A *unit* is a directory with a `terragrunt.hcl`. A value is *public*, and is printed, only if it can be traced to
+//! committed files. Any other value may be a secret, and is *withheld*. In its place, the Workspace gets a reference to
+//! a Secret, a placeholder, or a required variable. That prevents a plan until the user supplies the value.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -50,7 +51,8 @@ use self::{
 };
 use super::{checkout::Checkout, environment::Environment, module::RootModule, note::Note, stack::Stack};
 
-/// Whether the directory has a configuration that Terragrunt runs, and not one that other units only include.
+/// Whether the directory is a unit that Terragrunt runs. A `terragrunt.hcl` can also be a shared file that only exists
+/// for other units to include.
 pub(super) fn is_unit(checkout: &Checkout) -> bool {
     if !checkout.tracks(CONFIG_FILE) {
         return checkout.tracks("terragrunt.hcl.json");
@@ -71,7 +73,8 @@ pub(super) fn is_unit(checkout: &Checkout) -> bool {
         return true;
     }
 
-    // A parent of other units is a unit itself only if it has a module and none of them can be including it.
+    // This directory has other units below it, which may include its file. It counts as a unit only if it has a module,
+    // and none of the nested units has an `include` block.
     let has_source = own
         .blocks_of("terraform")
         .any(|block| block.body.attribute("source").is_some());
@@ -82,8 +85,10 @@ pub(super) fn is_unit(checkout: &Checkout) -> bool {
     has_module && !nested.iter().any(|file| has_include(&body(file)))
 }
 
-/// Renders a unit, and converts it to a stack. `git` is `spec.source.git` for the checkout, and `secret` names the Secret for
-/// withheld inputs.
+/// Renders a unit, and converts it to a stack, which is the content of one Workspace.
+///
+/// `git` is `spec.source.git` for the checkout, and `secret` names the Secret for withheld inputs.
+/// `has_workspace_option` is whether the user passed `--terraform-workspace`.
 pub(super) fn convert(
     checkout: &Checkout,
     git: &Json,
@@ -105,7 +110,8 @@ pub(super) fn convert(
         },
     };
     let rendered = render::render(checkout, &trace::trace(context))?;
-    // The unit is traced again, because a command that ran during rendering may have written a file that it reads.
+    // The unit is traced again, because a command that ran during rendering may have written a file that the unit
+    // reads.
     let unit = Unit {
         checkout,
         git,
@@ -144,7 +150,8 @@ fn to_stack(
         Some(checkout) => RootModule::read(checkout, &workdir.files, dialect, notes)?,
         None => RootModule::from_extra_files(&workdir.files, dialect)?,
     };
-    // A withheld generated file may have had the backend block.
+    // Each *guard* is a required variable that stands for a withheld file. If the module seems to have no backend
+    // block, the block may be in such a file.
     if !workdir.guards.is_empty() && module.backend.is_none() {
         module.backend = remote_state::generated_type(unit).map(str::to_owned);
     }

@@ -1,7 +1,8 @@
 //! Recognizes the unmarked copies of a plan's secrets.
 //!
-//! The run's redactor does not suffice: it lacks the secrets that providers have only returned, and the keys of sensitive
-//! maps.
+//! A copy is *unmarked* if the plan does not flag it as sensitive, for example because a provider copied a secret to
+//! another attribute. The run's redactor cannot find all such copies. It knows neither the secrets that appear only in
+//! the responses of providers, nor the keys of sensitive maps.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -17,7 +18,8 @@ use super::{
 };
 use crate::run::plan::masking::json::hide;
 
-/// A shorter secret occurs in too much other text. It is recognized only as a whole value of the same resource.
+/// The minimum length of a secret that is searched for inside other text. A shorter secret would match too often by
+/// chance, so it is recognized only where it equals a whole value of the same resource.
 pub(super) const MIN_SECRET_BYTES: usize = 4;
 
 /// An index of the sensitive maps: first key, then the value of that key, then the list of all keys of each such map.
@@ -26,7 +28,8 @@ pub(super) const MIN_SECRET_BYTES: usize = 4;
 /// also the key `b`.
 type Maps = BTreeMap<String, HashMap<Json, BTreeSet<Vec<String>>>>;
 
-/// A value with its two trees of flags, which also have the keys of its unknown elements.
+/// A value with the two parallel trees that flag its sensitive and its unknown parts, such as `after`,
+/// `after_sensitive` and `after_unknown`. The value omits its unknown elements, so their keys appear only in the flags.
 #[derive(Clone, Copy)]
 pub(super) struct FlaggedValue<'a> {
     pub(super) value: &'a Json,
@@ -127,6 +130,7 @@ impl Secrets {
         mask.apply(object.get_mut(name), hide);
     }
 
+    /// Like [`Self::find`], for a value that has no flags and no marked parts.
     pub(super) fn find_in_constant(&self, value: &Json, shape: Shape<'_>) -> Mask {
         let flagged = FlaggedValue {
             value,
@@ -138,7 +142,8 @@ impl Secrets {
 
     /// Selects the parts of a value that are `marked`, secret by their schema, or copies of secrets.
     ///
-    /// `own` has the secrets of the value's resource.
+    /// `own` has the secrets of the resource to which the value belongs. A part that equals one of them is selected,
+    /// however short it is.
     pub(super) fn find(
         &self,
         flagged: FlaggedValue<'_>,
@@ -153,7 +158,7 @@ impl Secrets {
 
         let is_secret = match shape {
             Shape::Secret | Shape::Unclassified => true,
-            // Tools expect a resource to be an object.
+            // The tools of checks expect a resource to be an object, so its attributes are masked one by one.
             Shape::Schemaless => !value.is_object(),
             Shape::Object(_) if value.is_object() => marked.is_whole,
             _ => {
@@ -174,7 +179,7 @@ impl Secrets {
         })
     }
 
-    /// Whether a sensitive map was merged into this one, as `tags` is into `tags_all`.
+    /// Whether a sensitive map was merged into `members`, as `tags` is into `tags_all`.
     fn includes_map(&self, members: &Map<String, Json>) -> bool {
         let similar = members
             .iter()
