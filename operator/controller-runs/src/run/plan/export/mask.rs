@@ -122,8 +122,7 @@ fn child_mut<'a>(value: &'a mut Json, key: &str) -> Option<&'a mut Json> {
     }
 }
 
-/// Whether a value is null or empty. Such a value is not masked: it holds no secret, and a check must be able to see
-/// that it is not set.
+/// Whether a value is null or empty. Such a value holds no secret, and a check must be able to see that it is not set.
 pub(super) fn is_blank(value: &Json) -> bool {
     match value {
         Json::Null => true,
