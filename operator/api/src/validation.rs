@@ -24,7 +24,8 @@ pub struct ValidationStatus {
     pub warnings: Vec<String>,
 }
 
-/// Result of the operator's validation, and the reach of the policy. The policy is enforced regardless of its status.
+/// Result of the operator's validation, and the numbers of namespaces and plans that the policy has matched. The
+/// policy is enforced regardless of its status.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct PlanPolicyStatus {

@@ -3,8 +3,11 @@
 //! The receiver is the installer in a run's Job, and the *upstream* installer is the operator's, so that each Job does
 //! not download its providers again. `installer::import` sends these messages, and `installer::export` answers them.
 //!
-//! The upstream installer downloads and verifies a package, and describes its files in a manifest. The receiver checks
-//! the files with BLAKE3, which is several times faster than SHA-256, and accepts their SHA-256 from the manifest.
+//! The upstream installer downloads and verifies a package, and sends a manifest with the SHA-256 and BLAKE3 hashes of
+//! each file. The receiver computes only BLAKE3, which is several times faster. If that matches, the receiver accepts
+//! the manifest's SHA-256.
+//!
+//! An *installation method* is a place to install providers from, such as a registry or a mirror.
 
 use std::{
     collections::BTreeMap,
@@ -25,7 +28,8 @@ use crate::{
 /// A connection to [`Installer::export_versions`](crate::Installer::export_versions) and
 /// [`Installer::export_package`](crate::Installer::export_package) in another process.
 ///
-/// An implementation must authenticate every result except the content of a package. It does not retry.
+/// An implementation must authenticate every result except the content of a package, which the receiver checks against
+/// the manifest. An implementation does not retry.
 #[async_trait]
 pub trait UpstreamCache: Send + Sync {
     /// Lists the versions that one installation method has.
@@ -43,7 +47,7 @@ pub trait UpstreamCache: Send + Sync {
 pub struct ProviderQuery {
     pub(crate) provider: String,
     pub(crate) platform: String,
-    /// The description of the method's location. It only selects one of the upstream installer's own methods.
+    /// The description of the method's location. The upstream installer uses it only to select one of its own methods.
     pub(crate) location: String,
     pub(crate) public_registry: String,
     pub(crate) requires_signatures: bool,
@@ -62,7 +66,7 @@ pub struct PackageQuery {
 /// The hashes and files of a verified package.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PackageManifest {
-    /// The address at the registry that supplied the package.
+    /// The provider's address at the registry that supplied the package.
     pub(crate) provider: String,
     pub(crate) hashes: Hashes,
     /// The hashes for all platforms, from the registry's checksum file.

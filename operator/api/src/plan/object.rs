@@ -62,12 +62,12 @@ pub struct HistoryLimits {
     #[serde(default = "default_plans")]
     #[schemars(range(min = 0, max = 20))]
     pub plans: i32,
-    /// Number of the latest applies, including failed ones, whose diffs are retained even beyond `plans`. From 0 to
-    /// `runs`, which is the default. With `plans: 0`, none is retained.
+    /// Number of the latest applies, including failed ones, whose diffs are retained even beyond the limit `plans`. The
+    /// range is 0 to `runs`. Defaults to `runs`. With `plans: 0`, no diff is retained.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 50))]
     pub applied_plans: Option<i32>,
-    /// Number of Run objects to retain for applies, and also for plans, from 1 to 50. Defaults to 10.
+    /// Number of Run objects to retain, from 1 to 50. Applies and plans are counted separately. Defaults to 10.
     #[serde(default = "default_runs")]
     #[schemars(range(min = 1, max = 50))]
     pub runs: i32,

@@ -24,8 +24,8 @@ pub struct Execution {
         regex(pattern = r"^[A-Za-z0-9][A-Za-z0-9._/:@-]*$")
     )]
     pub image: Option<String>,
-    /// Resources of the Job's container. If set, they replace the chart value `jobs.resources`, except for
-    /// `ephemeral-storage` if they omit it.
+    /// Resources of the Job's container. If set, they replace the chart value `jobs.resources`. The chart's
+    /// `ephemeral-storage` still applies unless it is set here.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resources: Option<JobResources>,
     /// Node labels that the Job's Pod requires, in addition to those in the chart value `jobs.nodeSelector`.

@@ -77,8 +77,8 @@ impl ApplyContext<'_> {
             Effects::of(*provider)
         };
         if value.is_null() {
-            // Crash safety: the previous object stays in the state. If the call's outcome is unknown, no outcome is
-            // recorded, so recovery reports the change as uncertain.
+            // Crash safety: the provider returned no object, so the previous one stays in the state. If the call's
+            // outcome is unknown, the journal gets no outcome. Recovery then reports the change as uncertain.
             if outcome_known {
                 let old = self.state_writer.object(&change.address, None);
                 self.state_writer
@@ -195,7 +195,8 @@ impl Violation {
     }
 }
 
-/// Returns the value to store, which is wholly known and is null if there is no object, and the protocol violations.
+/// Returns the value to store and the protocol violations. The value is wholly known, and is null if the response has
+/// no object.
 fn validate_response(
     block: &Block,
     planned: &Value,

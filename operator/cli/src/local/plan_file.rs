@@ -1,7 +1,7 @@
 //! The plan files of `plan --out`, `apply FILE` and `show FILE`.
 //!
 //! A file consists of [`MAGIC`], a [`Header`] as one line of JSON, and the plan in the encoding that the operator
-//! stores. It is not encrypted, so only the owner can read it.
+//! stores. The file is not encrypted, so its permissions allow only its owner to read it.
 
 use std::{
     io::Write,

@@ -41,7 +41,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
         header: block.header,
     };
 
-    // The arguments that remain unread are those that the shape lists only to reserve their names.
+    // Every supported argument has been read by now. `SHAPE` lists the remaining ones only to reserve their names.
     let builder = &mut *block.builder;
     for Ident { name, span } in block.content.attributes.iter().map(|unread| &unread.name) {
         let detail = format!(

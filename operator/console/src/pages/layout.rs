@@ -16,6 +16,7 @@ use crate::{
     problem::{Problem, Result},
 };
 
+/// The size limit of the text with which an axum extractor rejects a request.
 const MAX_REJECTION_BYTES: usize = 4096;
 /// The path and label of each page in the navigation.
 const SECTIONS: [(&str, &str); 5] = [
@@ -32,7 +33,7 @@ pub(super) struct Layout {
     /// The path of the current section.
     pub(super) section: &'static str,
     pub(super) visitor: Option<Visitor>,
-    /// The query that keeps the selected namespace in the navigation.
+    /// The query string that the navigation links carry, so that the selected namespace stays selected.
     pub(super) query: String,
     /// The address of the page's event stream.
     pub(super) events: Option<String>,
@@ -76,7 +77,7 @@ pub(super) fn link(path: &str, query: &impl serde::Serialize) -> String {
     }
 }
 
-/// Leads to `path`, with the query of the request.
+/// Redirects to `path`, with the query of the request.
 pub(super) fn redirect(path: &str, RawQuery(query): RawQuery) -> Redirect {
     match query {
         Some(query) => Redirect::to(&format!("{path}?{query}")),

@@ -5,8 +5,8 @@
 //! plan's digest and to the rules, and a mismatch causes a new plan. `workspace::obstacles` decides what the
 //! findings mean.
 //!
-//! A [`Review`] is a PlanApproval, which approves or rejects a plan. Reviews on a Git host are always named
-//! as such.
+//! A [`Review`] is a PlanApproval, which approves or rejects a plan. The review of a pull request is a different thing,
+//! and the comments call it a review *on the Git host*.
 //!
 //! | Module | Subject |
 //! |---|---|
@@ -41,9 +41,9 @@ use self::{
     pull_requests::{ForeignMerge, HostApproval, MergedRequests},
 };
 
-/// When to look again after the PlanPolicies or PlanApprovals could not be read.
+/// The delay before another attempt to read the PlanPolicies or PlanApprovals.
 const READ_RETRY: SignedDuration = SignedDuration::from_secs(10);
-/// When to ask a Git host again that has not answered.
+/// The delay before another request to a Git host that has not answered.
 const HOST_RETRY: SignedDuration = SignedDuration::from_secs(30);
 
 /// Everything that PlanPolicies, users and windows say about a Workspace and its pending plan.
@@ -55,7 +55,7 @@ pub(crate) struct Findings {
     pub(crate) spec_problem: Option<Problem>,
     /// The PlanPolicies that have frozen applies.
     pub(crate) freezes: Vec<String>,
-    /// The lists of windows that are closed, each with its origin.
+    /// The lists of apply windows that allow no apply now. Each has its origin: a PlanPolicy or `spec.applyWindows`.
     pub(crate) closures: Vec<(String, Closure)>,
     /// Whether the pending plan must be created again, because it was not evaluated with the current rules or
     /// its checks lack their input. If so, the fields below are incomplete.
@@ -70,16 +70,16 @@ pub(crate) struct Findings {
     pub(crate) has_authorship: bool,
     /// Whether reviews on the Git host approve the plan.
     pub(crate) host: HostApproval,
-    /// Why the Git host did not rule out that the plan's deletions were merged with the status of another
-    /// target branch.
+    /// The Git host's error, if it could not confirm how the plan's changes were merged. A pull request retains its
+    /// commit status when its target branch changes, so it can be merged without a preview for the new target.
     pub(crate) unconfirmed_merge: Option<String>,
     /// When the findings for the pending plan can change with time alone.
     pub(crate) recheck_at: Option<Timestamp>,
 }
 
 impl Findings {
-    /// Whether the plan is outdated only because its checks lack their input, the exported plan. If the plan had been
-    /// evaluated with other rules, `checks` would be empty.
+    /// Whether the plan is outdated only because the exported plan, which is the input of its checks, is gone. The
+    /// other cause of `is_outdated`, a change of the rules, leaves `checks` empty.
     pub(crate) fn lacks_export(&self) -> bool {
         self.is_outdated && !self.checks.is_empty()
     }
@@ -222,7 +222,8 @@ fn covering(policies: &Policies) -> Result<CoveringPolicies<'_>, Problem> {
     Ok(covering)
 }
 
-/// Adds the rules, checks and approvals of the pending plan, unless its results are from other rules.
+/// Adds the rules, checks and approvals of the pending plan. If the plan was not evaluated with `rules`, it is only
+/// marked as outdated.
 fn add_plan(
     findings: &mut Findings,
     subject: PolicySubject<'_>,
@@ -264,7 +265,7 @@ fn reviews_of(subject: PolicySubject<'_>, plan: PendingPlan<'_>, mut reviews: Ve
         if review.spec.digest == plan.digest || subject.continues.contains(&review.spec.digest) {
             return true;
         }
-        // An approval of another digest remains only to explain why it does not count.
+        // An approval of another digest does not count. It is retained only if there is an explanation for the user.
         review.unverified = subject.merged.explain_outdated(review, subject.status);
         review.unverified.is_some()
     });
@@ -276,9 +277,10 @@ fn reviews_of(subject: PolicySubject<'_>, plan: PendingPlan<'_>, mut reviews: Ve
     reviews
 }
 
-/// Disqualifies the reviews that name other inputs than those of a plan from an earlier release.
+/// For a plan that an earlier release created, disqualifies the reviews whose input digest differs from the plan's.
 ///
-/// The digests of earlier releases do not cover the environment, which can select another account or region.
+/// The digest of such a plan does not cover the environment, which can select another account or region. These plans
+/// have no `basis.references`.
 fn disqualify_for_other_inputs(reviews: &mut [Review], plan: PendingPlan<'_>) {
     if plan.basis.references.is_some() || plan.kind == PlanKind::Operation {
         return;

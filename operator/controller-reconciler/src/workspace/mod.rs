@@ -12,17 +12,20 @@
 //! | `read` | reads | the stored state, the referenced objects, policies, approvals and what GitOps tools intend |
 //! | `observe` | none | an `Observation`, and a draft status that includes the result of a finished run |
 //! | `checks` | writes | the checks of the pending plan are started or collected; the observation and the draft get their results |
-//! | `obstacles` | none | everything that is in the way, in order |
+//! | `obstacles` | none | everything that denies, delays or needs approval for the next step, in order |
 //! | `decide` | none | one `Decision`: the next step, or the first obstacle that stops it |
-//! | `act` | writes | the outputs, the copies of inputs and keys, a started or cancelled run, the finalizer and markers |
+//! | `act` | writes | outputs, copies of inputs and keys, a started or cancelled run, finalizer, annotations |
 //! | `status` | writes | the status of the Workspace and its Operations, events and Run objects |
 //!
 //! Anything slow is a *run*, which the reconciler starts through an `Executor` and never waits for. The
 //! executor retains a run's result until the status records it.
 //!
 //! Reads go through a cache, which a deletion and the confirmation of an apply bypass. In two cases, a reconcile reads
-//! twice: to find out whether a drift check or a replica check delays more urgent work, and to verify a problem that an
-//! outdated cache could explain.
+//! twice:
+//!
+//! - To find out whether a periodic check delays more urgent work. That is a drift check, or a *replica check*, which
+//!   examines the copy of the state in an external backend.
+//! - To verify a problem that an outdated cache could explain.
 //!
 //! The other modules support these steps:
 //!
@@ -157,6 +160,7 @@ pub async fn reconcile_if_owned(
 ) -> Result<Action, ReconcileError> {
     let is_owner = context.ownership.owns(namespace, name) && !context.draining.load(Ordering::SeqCst);
 
+    // Skip the reconcile if its only cause is the operator's own status write.
     if is_owner && let Some(delay) = context.own_writes.take(namespace, name, version) {
         return Ok(Action::requeue(delay));
     }
@@ -201,8 +205,9 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
     };
     context.metrics().record_reconcile(label, started.elapsed());
 
-    // Some references, such as indirect dependencies, enter the index only after they are read. If such an object
-    // changes between the read and the indexing, its watch event triggers no reconcile, so start one here.
+    // The index maps each referenced object to the Workspaces that its watch events must reconcile. Some objects, such
+    // as indirect dependencies, enter the index only after they are read. A change between the read and the indexing
+    // triggers no reconcile, so start one here.
     if result.is_ok() && context.index.has_changes_since(namespace, name, change_count) {
         context.own_writes.forget(namespace, name);
         return Ok(Action::requeue(Duration::ZERO));
@@ -233,7 +238,8 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     }
     let intake = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
 
-    // Attend to a run that cannot continue by itself.
+    // Handle a run that cannot continue by itself: a Job whose Pod has not started, or an apply that awaits
+    // confirmation.
     if let Some(run) = &run {
         if is_outdated_pending_job(run, &workspace) {
             context.executor.cancel(&run.info).await?;
@@ -347,7 +353,7 @@ async fn confirm_or_cancel(
     run: &Run,
     intake: &Intake,
 ) -> Result<Action, ReconcileError> {
-    // One of the Operations that could not be listed may cancel the apply.
+    // If the Operations could not be listed, one of them may be a request to cancel this apply.
     let may_be_cancelled = intake.is_incomplete && run.info.approval().is_some();
     if intake.is_cancelled || may_be_cancelled {
         context.executor.cancel(&run.info).await?;
@@ -470,9 +476,13 @@ async fn read_and_observe(
 
 /// Whether the status must be written before the decided run starts.
 ///
-/// A run starts only after the status records the previous result, the current state and the holds. Otherwise
-/// a result could be lost, or a state that the run deletes could look like a lost one. The confirmation of an
-/// apply also needs the recorded checks.
+/// A run starts only after the status records:
+///
+/// - The previous run's result, which could otherwise be lost.
+/// - The current state. Otherwise, a state that the run deletes could look like a lost one.
+/// - The *holds*: the changes that need approval in later plans, for example after a rejection.
+/// - The *continuation*: an interrupted apply that can continue without a new approval.
+/// - The results of the checks, which the confirmation of an apply needs.
 fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
     let stored = observed.workspace.status.as_ref();
     let draft = &observed.status;

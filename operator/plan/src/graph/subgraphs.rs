@@ -45,9 +45,11 @@ pub(crate) fn destroy_subgraph(
     stored_value_subgraph(graph, needed)
 }
 
-/// The given nodes and their dependencies, when resources take their values from the state. Such a resource depends
-/// only on its module's expansion. Ephemeral resources are not stored, so they keep all dependencies.
-/// Orphans have no value and are omitted.
+/// The nodes in `stack` and their dependencies, for a run in which resources take their values from the state.
+///
+/// Such a resource depends only on the expansion of its module (`Node::Call`). Ephemeral resources are not stored, so
+/// they keep all dependencies. *Orphans*, the resources that are in the state but not in the configuration, have no
+/// value and are omitted.
 fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Node> {
     let mut needed = Graph::new();
     let mut seen = BTreeSet::new();
@@ -74,12 +76,13 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
     needed
 }
 
-/// The requests with their dependencies, and the root outputs that depend on no other resources.
+/// The requests and their dependencies. A root output is included if it depends on a resource among those dependencies,
+/// and on no resource outside them.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
     let needed = graph.transitive_dependencies(graph.nodes().filter(|node| matches!(node, Node::Request(_))));
     let retained: BTreeSet<_> = with_outputs(graph, needed, |_| false).into_iter().collect();
 
-    // Plan digests depend on the order of insertion, which differs from that of `Graph::subgraph`.
+    // `Graph::subgraph` would insert the nodes in another order, which would change the digests of plans.
     let mut subgraph = Graph::new();
     for node in retained {
         subgraph.add(node.clone());

@@ -47,7 +47,7 @@ pub(super) enum Type {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Values {
     Any,
-    /// A noun for messages, and all values.
+    /// One of a fixed set of strings. The fields are a noun for messages, such as "a mode", and the set.
     OneOf(&'static str, &'static [&'static str]),
     ModuleAddress,
     Names(NameKind),
@@ -84,7 +84,8 @@ impl Type {
         }
     }
 
-    /// The union of two types. It is never larger than both together, however often a macro repeats it.
+    /// A type that covers the values of both types. Its size never exceeds the sum of their sizes, so a CEL macro that
+    /// repeats the union cannot make a type grow exponentially.
     pub(super) fn union(self, other: Self) -> Self {
         match (self, other) {
             (Self::Literals(mut all), Self::Literals(more)) => {
@@ -141,7 +142,8 @@ impl Values {
         Some(format!("{noun} is never {text:?}; {advice}"))
     }
 
-    /// Explains why the string function `test` is always false for `text`. Returns `None` if it can be true.
+    /// Explains why a call of the CEL string `function` with the argument `text` is false for every possible value.
+    /// Returns `None` if the call can be true. `test` evaluates that call on one value.
     pub(super) fn mismatch(self, function: &str, text: &str, test: impl Fn(&str) -> bool) -> Option<String> {
         let begins_module = text.starts_with("module.") || "module.".starts_with(text);
         let (noun, advice) = match self {

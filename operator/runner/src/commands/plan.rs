@@ -60,7 +60,7 @@ pub struct PlanRequest {
 
 /// The result of planning.
 pub struct PlanOutcome {
-    /// The plan and its stored form. A partial plan is marked as errored.
+    /// The plan and its *stored form*, which is its encoding as bytes. A partial plan is marked as errored.
     pub plan: Option<(Plan, Vec<u8>)>,
     /// The provider schemas.
     pub schemas: Schemas,
@@ -161,8 +161,8 @@ pub async fn plan_for(
         context.files.plan_timestamp.clear();
     }
 
-    // A large plan holds a permit that makes other large plans wait, and the budget owns that permit. Keep the budget
-    // beyond the end of `context`, so that the permit lasts until the plan has been encoded.
+    // The budget tracks the run's evaluation limits. For a large plan, it also owns a permit that makes other large
+    // plans wait. This clone outlives `context`, so that the permit lasts until the plan has been encoded.
     let budget = context.files.budget.clone();
     let (plan, schemas) = run(&mut context, request, progress, usage)
         .await

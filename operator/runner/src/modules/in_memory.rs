@@ -40,7 +40,7 @@ impl ModuleLocations {
     /// The recorded directory of a module. Fails if the call's source no longer matches it.
     fn directory(&self, request: &ModuleRequest<'_>) -> Result<Arc<str>, Diags> {
         let Some(directory) = self.folders.get(request.path) else {
-            // If a local module is missing, reading its directory reports that.
+            // A local module needs no record. If its files are missing, `InMemoryResolver::read` reports that.
             if matches!(request.source, ModuleSource::Local(_)) {
                 return Ok(local_directory(request)?.into());
             }

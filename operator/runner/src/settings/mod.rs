@@ -22,9 +22,10 @@ use crate::limits::EvaluationSettings;
 pub struct Settings {
     /// Installs providers. All runs share it.
     pub installer: Installer,
-    /// The providers that runs may use, including sidecars.
+    /// The providers that runs may use. The list also applies to `sidecars`.
     pub allowed_providers: AllowedProviders,
-    /// Versions to use for providers that the lock file does not list, while the configuration allows them.
+    /// Versions to use for providers that the lock file does not list. A version is used only if the configuration's
+    /// constraints allow it.
     pub pinned_versions: BTreeMap<Provider, Version>,
     /// The parent of the providers' private directories. It must be short, because a socket path is limited to 107
     /// bytes.
@@ -48,7 +49,7 @@ pub struct Settings {
     pub states: Option<Arc<dyn RemoteStateReader>>,
     /// Reuses provider processes between runs. With `None`, each run starts and stops its own.
     pub warm: Option<ProviderReuse>,
-    /// Providers that are already running, to which a run connects.
+    /// The *sidecars*: providers that are already running, typically in another container. A run connects to them.
     pub sidecars: Arc<BTreeMap<Provider, Sidecar>>,
     /// The locks that give one run at a time access to a sidecar.
     pub turns: Arc<SidecarLocks>,
@@ -95,7 +96,8 @@ pub struct CredentialFiles {
 pub struct ProviderReuse {
     /// The pool of idle processes.
     pub pool: Arc<WarmPool>,
-    /// The owner of the processes, such as a Workspace. Except in shared checks, a tenant has only one run at a time.
+    /// The owner of the processes, such as a Workspace. A tenant has only one run at a time. The exception is a *shared
+    /// check*: a drift check that shares its provider processes with other Workspaces.
     pub tenant: Arc<str>,
     /// Keeps the run's files in place until the last of its provider processes exits.
     pub anchor: KeepAlive,

@@ -25,6 +25,7 @@ pub(crate) struct Response {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,
     body: reqwest::Response,
+    /// The request and its remaining retries, with which an interrupted download is restarted.
     attempts: Box<Attempts>,
 }
 
@@ -95,8 +96,8 @@ impl Response {
         Ok(())
     }
 
-    /// Makes one attempt to read the body into memory. If the client has [`Turns`](super::Turns), a large body first waits
-    /// for memory capacity.
+    /// Makes one attempt to read the body into memory. If the client has [`Turns`](super::Turns), a large body first
+    /// waits for a *turn*: a reservation of the memory that it needs.
     pub(super) async fn read_body(&mut self, limit: usize) -> Result<Vec<u8>> {
         let declared = self.body.content_length();
         let limit = limit as u64;

@@ -1,4 +1,5 @@
-//! Finds the URLs of a host's registries. A `host` block in the CLI configuration replaces the request.
+//! Finds the URLs of a host's registries by requesting its discovery document. If the CLI configuration has a `host`
+//! block for that host, the block supplies the URLs and no request is sent.
 //!
 //! Behavior reference: Terraform's documentation of remote service discovery.
 
@@ -24,7 +25,8 @@ pub(crate) struct Service {
     pub(crate) description: &'static str,
 }
 
-/// Returns the base URL of a service and its credentials. The host's token applies to the URL that the host advertises.
+/// Returns the base URL of a service and its credentials. The token for `host` is sent to the URL that the host
+/// advertises, even if that URL is on another host.
 pub(crate) async fn discover(
     http: &HttpClient,
     keyring: &Keyring,

@@ -54,7 +54,7 @@ pub struct JsonContent {
     seen: HashSet<Arc<str>>,
 }
 
-/// Where a value that is not an object was found.
+/// The position of a value that should be an object: the whole value, or an element of an array.
 #[derive(Clone, Copy)]
 enum Location {
     TopLevel,
@@ -72,7 +72,8 @@ impl JsonBody {
         })
     }
 
-    /// Collects the properties of an object or an array of objects. `detail` describes any other value.
+    /// Collects the properties of an object or an array of objects. Any other value is an error, whose text comes from
+    /// `detail`.
     fn flatten(value: Expr, detail: impl Fn(Location) -> String) -> Self {
         let location = match value.kind {
             ExprKind::Tuple { .. } => Location::InArray,
@@ -118,7 +119,8 @@ impl JsonBody {
         self.properties.iter().filter(|property| !is_comment(property))
     }
 
-    /// The bodies that override each other, in increasing precedence. A body that has them has no properties.
+    /// A base body and the bodies from override files, in increasing precedence. A body with layers has no properties
+    /// of its own.
     pub fn layers(&self) -> &[Body] {
         &self.layers
     }

@@ -1,6 +1,7 @@
 //! `kubectl ashlar explain`, and the text of obstacles that `plan` and `approve` share with it.
 //!
-//! The operator supplies the remedies and commands of all obstacles. This module adds none.
+//! An *obstacle* denies a plan, delays it, or makes it need approval. The operator lists the obstacles in the
+//! Workspace's status, each with its remedy and commands. This module only formats them.
 
 use ashlar_api::{
     Obstacle, ObstacleEffect, PlanKind, Remover, RunOutcome, RunType, Standing, Workspace, escape_line,
@@ -101,6 +102,8 @@ fn describe_obstacles(workspace: &Workspace) -> String {
         ));
     }
 
+    // A Workspace that has failed or is waiting should have an obstacle, unless it only waits for the next plan of its
+    // deferred changes.
     let is_stopped = ready.is_some() && view.not_ready().is_some();
     if is_stopped && class != Some(ReasonClass::Waiting(Wait::NextRound)) {
         text += "The status lists no obstacles. The operator or its CRDs may be older than this plugin.\n";
@@ -175,6 +178,7 @@ pub(super) fn field(label: &str, text: &str) -> String {
     )
 }
 
+/// Describes who can remove the obstacle.
 fn remover(obstacle: &Obstacle) -> String {
     let groups = obstacle
         .approvals
@@ -195,7 +199,8 @@ fn remover(obstacle: &Obstacle) -> String {
     text.to_owned()
 }
 
-/// The error of the last apply, if it failed, and an empty line. The Run is omitted if it was pruned or cannot be listed.
+/// If the last apply failed, returns a paragraph with its error, its Run and the command that shows its log. The Run
+/// and the command are omitted if the Run was pruned or cannot be listed. The text ends with an empty line.
 async fn failed_apply(client: &Client, workspace: &Workspace) -> Option<String> {
     let error = field("Cause:", apply_error(workspace)?);
 

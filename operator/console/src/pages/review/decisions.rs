@@ -21,8 +21,8 @@ pub(super) struct CountedDecisions<'a> {
 }
 
 impl<'a> CountedDecisions<'a> {
-    /// `status` is set if the subject is the Workspace's latest plan. Once an apply has started, the approvers come from its
-    /// Run instead.
+    /// `subject` is the plan under review. `status` is set only if that is the Workspace's latest plan. Once an apply
+    /// has started, the approvers come from the apply's Run instead of `status`.
     pub(super) fn of(subject: &Subject<'a>, status: Option<&'a ApprovalStatus>) -> Self {
         let applied = subject.approval.filter(|_| subject.has_started());
         let approvers = applied
@@ -49,7 +49,7 @@ pub(super) struct Decision {
     pub(super) is_approval: bool,
     pub(super) time: Option<Timestamp>,
     pub(super) comment: Option<String>,
-    /// Why it may not count, as a sentence without its period.
+    /// Why the decision does not count, or does not count yet or fully. It is a sentence without its period.
     pub(super) obstacle: Option<String>,
     /// The name of the PlanApproval.
     object: String,

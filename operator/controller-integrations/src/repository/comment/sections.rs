@@ -1,4 +1,7 @@
-//! The sections of a comment that summarize the previews. Only a detailed comment shows diagnostics.
+//! The sections of a pull request comment that summarize the previews. An *entry* is the preview of one Workspace.
+//!
+//! Diagnostics can quote values, so only a *detailed* comment shows them. It uses `errors`, and any other comment uses
+//! `failures`.
 
 use std::collections::BTreeMap;
 
@@ -72,8 +75,10 @@ fn effect_label(effect: RuleEffect, workspace_count: usize) -> &'static str {
     }
 }
 
-/// The table of Workspaces, and its collapsed full form. The forecast in the last column is omitted after the merge.
+/// The table of Workspaces, in which many equal rows become one, and a collapsed table with every row. Only an open
+/// pull request has the last column, which forecasts the effect of the merge.
 pub(super) fn workspaces(entries: &[&WorkspacePreview], state: PullRequestState) -> [Section; 2] {
+    // Rows that differ only in this cell count as equal.
     const DIGEST_CELL: usize = 2;
 
     let rows: Vec<_> = entries.iter().map(|entry| workspace_row(entry, state)).collect();
@@ -171,7 +176,8 @@ fn failure(entries: &[&WorkspacePreview]) -> String {
     }
 }
 
-/// The forecasts' notes, and the messages and notes of the previews. The message of a failure is in another section.
+/// The notes about each Workspace: those of its forecast, and then the message and the notes of its preview. The
+/// message of a failed preview is omitted, because it belongs to the section for errors.
 pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, Forecast>) -> Section {
     let mut items = Vec::new();
     for entry in entries {

@@ -26,18 +26,21 @@ pub(super) enum Origin {
 /// The Flux sources that have been read.
 pub(super) type FluxLocations = BTreeMap<FluxReference, Location>;
 
-/// A reference to a Flux source. The reader's namespace decides whether it may be followed.
+/// A reference to a Flux source, as the key of `FluxLocations`.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct FluxReference {
+    /// The namespace of the Workspace that has the reference. It decides whether the reference may be followed.
     reader: String,
     kind: &'static str,
     namespace: Option<String>,
     name: String,
 }
 
+/// The repository and the branch that a source follows.
 #[derive(Clone)]
 pub(super) struct Location {
     url: Option<String>,
+    /// `Branch::Unknown` if the Flux source could not be read. The source may then be any repository.
     pub(super) branch: Branch,
     pub(super) flux: Option<FluxFilter>,
     /// Whether the GitRepository is suspended or not ready.
@@ -150,7 +153,8 @@ fn flux_location(object: &Value) -> Location {
     }
 }
 
-/// Applies Flux's order of precedence.
+/// The branch that a GitRepository's `spec.ref` selects. Flux's order of precedence is `commit`, `name`, `semver`,
+/// `tag` and `branch`.
 fn flux_branch(reference: &Value) -> Branch {
     let field = |name: &str| reference[name].as_str().filter(|text| !text.is_empty());
     let branch = match (field("commit"), field("name"), field("semver").or(field("tag"))) {

@@ -1,5 +1,5 @@
-//! What a Workspace has to do, and whether its latest plan serves that. The rules and the decision share
-//! these answers.
+//! Determines a Workspace's *task*, which is its most urgent work, and whether its latest plan is valid for that task.
+//! The rules of the gate and `decide` both use these functions.
 
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing};
 use ashlar_controller_model::{
@@ -19,7 +19,7 @@ pub(crate) enum Task<'a> {
     Operation(&'a ObservedOperation),
     /// Encrypt the state again with the active key.
     Reencrypt,
-    /// Record that a user has checked these uncertain changes.
+    /// Record that a user has checked the changes at these addresses, whose outcome was unknown after an interruption.
     Settle(Vec<String>),
     /// Create a plan of this kind, and apply it.
     Converge(PlanKind),
@@ -39,7 +39,8 @@ impl Observation {
             return Task::Release;
         }
 
-        // While the state has a conflict, only an Operation that restores the state can run.
+        // A *conflict* means that the stored state is neither the one in the status nor a later version of it. The only
+        // Operation that can then run is one that restores the state.
         if let Some(operation) = &self.operation
             && (operation.restores || self.conflict.is_none())
         {
@@ -75,7 +76,8 @@ impl Observation {
 
     /// Whether a destroy plan must be applied before the Workspace can be removed.
     fn needs_destroy(&self) -> bool {
-        // A replaced state also looks foreign, but it does not show that the Workspace's resources are gone.
+        // A Workspace does not destroy a *foreign* state, which is one that it has not taken ownership of. But if its
+        // own state was replaced by a foreign one (a conflict), its resources may still exist, and need a destroy.
         let not_owned = self.state.foreign && self.conflict.is_none();
 
         self.deletion_policy == DeletionPolicy::Destroy
@@ -98,8 +100,8 @@ impl Observation {
             && (!self.requested || self.last_applied.is_none())
     }
 
-    /// The input digest and the configuration of the task's plan. `None` if it needs no plan, or the inputs
-    /// were not read.
+    /// The input digest of the task's plan, and where that plan takes its configuration from. `None` if the task needs
+    /// no plan, or the inputs were not read.
     pub(crate) fn task_inputs(&self) -> Option<Result<(String, PlanFrom), &InputError>> {
         match self.task() {
             Task::Operation(operation) => {
@@ -133,8 +135,8 @@ impl Observation {
     /// The input digest of a plan that is created from the last applied plan. The format is stored in the
     /// status.
     ///
-    /// Unless the inputs were deleted with the Workspace, an edit or a new revision must still invalidate
-    /// such a plan.
+    /// An edit or a new revision must still invalidate such a plan, so the digest includes the generation and the
+    /// current input digest. It omits both if the Workspace is being deleted and its inputs are unavailable.
     pub(crate) fn last_applied_inputs(&self) -> Option<String> {
         let plan = self.last_applied.as_ref()?;
         let inputs = self.inputs_digest();
@@ -159,8 +161,9 @@ impl Observation {
         }
     }
 
-    /// Whether a destroy plan failed to load the fetched revision. Remains true while the fallback plan is
-    /// valid or awaits a retry. `fallback` is that plan's input digest.
+    /// Whether a destroy plan failed to load the fetched revision, so that the destroy falls back to the last applied
+    /// plan. `fallback` is the input digest of the plan that is created in this way. The result remains true while that
+    /// plan is the latest one, or has failed and awaits a retry.
     fn is_revision_unavailable(&self, fallback: &str) -> bool {
         let has_failed = self.failure.as_ref().is_some_and(|failure| {
             let awaits_retry = failure.inputs.as_deref() == Some(fallback) && failure.until > self.now;
@@ -219,7 +222,8 @@ impl Observation {
         let has_same_state = basis.lineage == self.state.lineage
             && basis.serial == self.state.serial
             && basis.begun_plan == self.state.begun_plan;
-        // A cancellation consumes the approval of an apply that has not begun.
+        // Cancelling an apply that has not begun leaves the state unchanged, but consumes the approval. A new plan is
+        // then needed too.
         let is_consumed =
             plan.standing == Standing::Pending && self.consumed_approvals.contains(&plan.digest);
         if !has_same_state || is_consumed {

@@ -1,8 +1,9 @@
-//! Reads the Workspace that owns a state, for those that wait until it is deleted.
+//! Reads the *owner* of a state: the Workspace that must be deleted before another one, its *successor*, can take over
+//! that state.
 //!
-//! A renamed Workspace waits until its predecessor, which owns the state, is deleted. An Argo CD sync can postpone that
-//! prune until the new Workspace is healthy, so the two would wait for each other. This module therefore also finds the
-//! Workspaces that wait for a prune by their own Application, and the health check counts them as healthy.
+//! This wait can deadlock with Argo CD. For example, the Workspace `old` is renamed to `new`. `new` waits until `old`
+//! is deleted, but the sync can postpone the prune of `old` until `new` is healthy. This module therefore also finds
+//! the Workspaces that wait for a prune by their own Application, and Argo CD's health check counts them as healthy.
 
 use ashlar_api::{Mode, Workspace, WorkspaceKey, WorkspaceSpec};
 use ashlar_controller_model::{kubernetes::workspace_ref::WorkspaceRef, reporting::message::api_error};
@@ -68,9 +69,11 @@ pub(crate) async fn other_owner(
     }
 }
 
-/// Describes the wait if the Workspace or a dependency takes over a state that this Workspace's own Application must release.
+/// Returns a message if this Workspace waits for a prune by its own Argo CD Application. That is the case if this
+/// Workspace or one of its dependencies is a successor, and the owner of the state belongs to that Application.
 ///
-/// One such dependency is enough. Otherwise, two Applications that each have one owner would wait for each other.
+/// One such dependency is enough, even if other dependencies wait for other Applications. Otherwise, two Applications
+/// that must each prune one owner would wait for each other.
 pub(super) async fn awaited_prune(
     context: &Context,
     workspace: &Workspace,
@@ -82,29 +85,30 @@ pub(super) async fn awaited_prune(
         return None;
     }
     let instance = application(metadata)?;
-    let own = key_of(workspace);
+    let own_key = key_of(workspace);
     let describe = |successor: &WorkspaceKey| {
         format!("Workspace {successor} waits until Application \"{instance}\" prunes the owner of its state.")
     };
 
-    let owner = owner.and_then(|owner| owner.metadata.as_ref());
-    if workspace.spec.mode == Mode::Manage && owner.is_some_and(|owner| has_same_application(metadata, owner))
+    let owner_metadata = owner.and_then(|owner| owner.metadata.as_ref());
+    if workspace.spec.mode == Mode::Manage
+        && owner_metadata.is_some_and(|other| has_same_application(metadata, other))
     {
-        return Some(describe(&own));
+        return Some(describe(&own_key));
     }
 
-    let watch = |object| context.index.add(&own.namespace, &own.name, object);
+    let watch = |object| context.index.add(&own_key.namespace, &own_key.name, object);
     for (key, successor) in &dependencies.successors {
         watch(watch_key(key));
-        // After a failed read, the Workspace is an ordinary dependent until its next retry.
+        // If a read fails, this dependency is skipped until the Workspace's next retry.
         if let Ok(slot) = successor.slot()
-            && let Ok(Some(owner)) = owner_of(&context.client, &slot).await
-            && owner.name != key.name
+            && let Ok(Some(state_owner)) = owner_of(&context.client, &slot).await
+            && state_owner.name != key.name
         {
-            let owner = ObjectKey::new("Workspace", &key.namespace, &owner.name);
-            watch(owner.clone());
-            if let Ok(Some(owner)) = read_metadata(context, &owner).await
-                && has_same_application(metadata, &owner)
+            let owner_key = ObjectKey::new("Workspace", &key.namespace, &state_owner.name);
+            watch(owner_key.clone());
+            if let Ok(Some(owner_metadata)) = read_metadata(context, &owner_key).await
+                && has_same_application(metadata, &owner_metadata)
             {
                 return Some(describe(key));
             }

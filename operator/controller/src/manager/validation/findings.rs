@@ -49,10 +49,10 @@ impl Findings {
         self.into_status_with(VALID_CONFIG, old, generation, now)
     }
 
-    /// `checked` is the message if nothing was found.
+    /// `valid_message` is the message of `Ready` if there is no error and no warning.
     fn into_status_with(
         self,
-        checked: &str,
+        valid_message: &str,
         old: Option<&ValidationStatus>,
         generation: Option<i64>,
         now: Timestamp,
@@ -65,7 +65,7 @@ impl Findings {
                 Reason::SpecWarning,
                 format!("See status.warnings: {first}"),
             ),
-            (None, None) => ("True", Reason::Valid, checked.to_owned()),
+            (None, None) => ("True", Reason::Valid, valid_message.to_owned()),
         };
 
         let unchanged = old.and_then(ready).filter(|ready| ready.status == status);
@@ -86,15 +86,15 @@ impl Findings {
     }
 }
 
-/// Whether the checks of a policy can run.
+/// Whether the operator can run *checks*: the containers with which the rules of a policy examine a plan.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Checks {
     Possible,
     Disabled,
 }
 
-/// Computes a policy's status. `new_matches` has this replica's matches of each rule since its last write, which are
-/// added to the counts in the status.
+/// Computes a policy's status. `new_matches` counts, for each rule, the plans that it has matched in this replica since
+/// the replica last wrote the status. These counts are added to those in the status.
 pub(super) fn policy_status(
     policy: &PlanPolicy,
     namespaces: &[Labels],

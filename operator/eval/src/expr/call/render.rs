@@ -43,9 +43,10 @@ impl Evaluator<'_> {
         text: &Arc<str>,
         marks: Marks,
     ) -> Result<Arc<Template>, String> {
-        // The `derivation` is the key under which the parsed template is cached for this text. An early read (which has
-        // no name), `templatestring` and `templatefile` name the template differently and allow different functions, so
-        // each has its own key. For a file, the text and the marks determine the name.
+        // The parsed template is cached under its text and this key. There are three kinds of caller: `templatestring`,
+        // `templatefile`, and `read_template_early`, which passes no name. They name the template differently and allow
+        // different functions, so each has its own key. The key omits a file's name, because the text and the marks
+        // determine it.
         let derivation = match name {
             "" => ("unnamed template", marks),
             STRING_TEMPLATE_NAME => ("string template", marks),

@@ -23,7 +23,8 @@ impl Plan {
         let mut by_object: BTreeMap<ObjectKey<'_>, &Change> = BTreeMap::new();
         for change in approved.changes.iter().filter(|change| change.is_effective()) {
             by_object.insert((&change.address, change.deposed), change);
-            // The object that a replacement has deposed belongs to the same change.
+            // A `create_before_destroy` replacement retains the old object under a deposed key until it is destroyed.
+            // The deletion of that object belongs to the same change.
             if change.depose_as.is_some() {
                 by_object.insert((&change.address, change.depose_as), change);
             }
@@ -37,8 +38,9 @@ impl Plan {
         };
 
         let missing: BTreeSet<_> = approved.vanished().into_iter().collect();
-        // An object may be missing if it already was in the approved plan, or if that plan destroys it: the interrupted
-        // deletion may have succeeded.
+        // A vanished object is in the stored state, but the refresh did not find it. That is acceptable if the object
+        // had already vanished in the approved plan. It is also acceptable if that plan destroys the object, because
+        // the interrupted deletion may have succeeded.
         let may_be_missing = |object: &(ResourceInstance, Option<DeposedKey>)| {
             let (address, deposed) = object;
             let change = by_object.get(&(address, *deposed));
@@ -98,7 +100,7 @@ impl Plan {
     }
 }
 
-/// Whether `change` is the `reviewed` change, or the remaining half of it.
+/// Whether `change` is the `reviewed` change, or the half of a reviewed replacement that was not applied.
 fn covers(reviewed: &Change, change: &Change, schemas: &Schemas) -> bool {
     let is_same_object = unmarked(&reviewed.before) == unmarked(&change.before);
     let has_same_result = || {

@@ -1,8 +1,8 @@
 //! Finds the pending move that an import would prevent by occupying its destination.
 //!
-//! Only a read-only plan needs this (see `Hooks::only_reads`). Such a plan imports objects into its targets without
-//! applying the `moved` blocks to the stored state. If a block moves `a.old` to `a.new`, an import into `a.new` would
-//! leave `a.old` with nowhere to go.
+//! Only a read-only plan needs this (see `Hooks::only_reads`). Such a plan reads the objects to import into its target
+//! addresses, and the `moved` blocks are not applied to the stored state. If a block moves `a.old` to `a.new`, an
+//! import into `a.new` would occupy the destination, so `a.old` could no longer move.
 
 use std::{borrow::Cow, collections::BTreeMap};
 
@@ -44,8 +44,10 @@ impl Moves {
     }
 }
 
-/// Returns a copy of the state with an entry for `address`, if its resource is declared. Only the addresses matter, so
-/// the current objects are removed, and no move needs a provider to convert one.
+/// Returns a copy of the state with an entry for `address`, if its resource is declared.
+///
+/// Only the addresses matter, so the copy has no current objects. A move to another resource type then has no object to
+/// convert, and does not call a provider.
 fn addresses_with(inputs: &Inputs<'_>, address: &ResourceInstance) -> State {
     let mut state = inputs.state.clone();
     for resource in state.resources.values_mut() {

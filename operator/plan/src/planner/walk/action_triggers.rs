@@ -51,7 +51,8 @@ pub(super) async fn plan_trigger(
     let changes = summary.map_or(&[][..], |summary| &summary.triggering);
     let current = changes.iter().filter(|change| change.deposed.is_none());
     let planned: HashMap<_, _> = current.map(|change| (&change.address, &change.after)).collect();
-    // The setting is present only if the actions are part of each object's change. See `Caller::on_failure`.
+    // `on_failure` also records when the actions run. `Some` means as part of each object's change, and `None` means
+    // before or after all changes of the resource. See `Caller::on_failure`.
     let on_failure = has_instance_actions(engine.tree, engine.schemas, resource)
         .then(|| config.on_failure().unwrap_or_default());
 
@@ -139,7 +140,8 @@ impl Candidate<'_, '_> {
         let exists = instances.is_some_and(|instances| instances.contains_key(&action.key));
         let is_blocked = is_blocked(engine, action, block);
 
-        // A missing action is an error even if no event matches, but a deferred one is not.
+        // A missing action instance is an error even if no event matches. A deferred action or condition is an error
+        // only if an event matches.
         if !is_blocked && !exists {
             let summary = "Reference to non-existent action instance";
             return Err(missing_instance(summary, action, span));

@@ -48,7 +48,8 @@ impl Endpoints {
             ));
         }
 
-        // The variable AWS_NAME takes precedence over the profile setting `name`.
+        // An environment variable takes precedence over the profile: `AWS_ENDPOINT_URL` over `endpoint_url`, for
+        // example.
         let setting = |name: &str| {
             variable(&format!("AWS_{}", name.to_ascii_uppercase())).or_else(|| profile?.get(name).cloned())
         };
@@ -154,8 +155,8 @@ fn object_address(mut address: Address, backend: &S3Backend, key: &str) -> Addre
     };
     let fits_host = (3..=63).contains(&bucket.len()) && bucket.bytes().all(is_host_byte);
 
-    // URL normalization would remove the dots of a key such as `./app`. Encoding its slashes too prevents that, and S3
-    // decodes them again.
+    // URL normalization would remove the `.` segment of a key such as `./app`. With its slashes percent-encoded, the
+    // key is a single segment and stays intact. S3 decodes the slashes again.
     let has_dot_segment = key.split('/').any(|segment| matches!(segment, "." | ".."));
     let key = if has_dot_segment {
         encode(key)

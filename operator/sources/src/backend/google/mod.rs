@@ -22,6 +22,7 @@ use crate::{
     http::{Request, Response},
 };
 
+/// The response header with an object's *generation*: a number that changes whenever the object is replaced.
 const GENERATION: &str = "x-goog-generation";
 
 /// One state in Cloud Storage, with the credentials to access it.
@@ -77,7 +78,7 @@ impl GcsObject {
     pub(super) async fn lock(&self) -> Result<Option<BackendLock>> {
         let lock = self.get(&self.lock_name, HeaderMap::new()).await?;
         Ok(lock.map(|lock| BackendLock {
-            // `force-unlock` takes the generation instead of the record's ID.
+            // For this backend, `terraform force-unlock` takes the lock object's generation, not the ID in its content.
             id: printable(lock.version(GENERATION).unwrap_or_default()),
             ..BackendLock::parse(&lock.bytes)
         }))

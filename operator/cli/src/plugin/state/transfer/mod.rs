@@ -126,7 +126,8 @@ impl Transfer<'_> {
         self.follow(&name, Origin::Created).await
     }
 
-    /// Prints the Operation's progress until it has succeeded, and offers each of its plans for approval.
+    /// Prints the Operation's progress until it has succeeded. Each of its plans is *offered*: the user is asked to
+    /// approve it.
     async fn follow(&self, name: &str, origin: Origin) -> anyhow::Result<()> {
         let api = Api::<Operation>::default_namespaced(self.client.clone());
         let advice = self.advice(name);
@@ -210,7 +211,7 @@ self.advice(name)
         }
     }
 
-    /// What the user can do about the Operation `name` if the command ends before it.
+    /// What the user can do if this command ends while the Operation `name` is unfinished.
     fn advice(&self, name: &str) -> String {
         let object = format!("operation -n {} {name}", self.client.default_namespace());
         let next = match self.ty {

@@ -1,12 +1,15 @@
 //! Creates the plan of a Workspace, with the cause of each change.
 //!
-//! Without drift, this runs the engine once. With drift, a *hypothetical* plan against the stored objects
-//! separates its effects from those of the configuration. A *correction* is a plan in which every change follows
-//! from drift. A correction that would revert ignored attributes is planned once more without them.
+//! Without drift, this runs the engine once. With drift, it can run up to two more plans:
 //!
-//! This stage also computes the next *baseline*, which is stored with the state and which later plans use to
-//! explain their changes. It also reports the *losses*: missing objects and files that no user may have intended. The
-//! reconciler then holds the resulting changes, which means that they need approval.
+//! - A *hypothetical* plan shows the changes that the configuration would cause without the drift. Comparing it with
+//!   the real plan separates the two causes.
+//! - A *correction* is a plan in which every change follows from drift. If a correction would revert attributes that
+//!   `spec.driftDetection.ignore` selects, it is planned again with those attributes preserved.
+//!
+//! This stage also computes the next *baseline*: data that is stored with the state, and that later plans use to
+//! explain their changes. It also reports the *losses*: objects and files that are missing, possibly by accident. The
+//! reconciler *holds* the changes that result from a loss, which means that they need approval.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -89,17 +92,18 @@ pub(super) async fn explain(
 ) -> Result<Explained, RunError> {
     let rules = &session.settings.ignored_drift;
     let earlier = earlier_baseline(session, stored);
-    let always = Preserved::always(rules);
+    let always_preserved = Preserved::always(rules);
     let plan_variant = |variant| Box::pin(create(session, slot, stored, params, variant));
     let edited = edited_changes(session);
 
     let mut created = match Box::pin(minimal::attempt(session, slot, stored, params, &earlier)).await? {
         Some(created) => created,
         None => {
-            // This full refresh may count as a drift check. `execute` has already handled a user's request.
+            // This full refresh may count as a drift check, which can need new provider processes so that no provider's
+            // cache hides drift. If a user requested the plan, `execute` has already retired the old processes.
             let is_requested = false;
             renewal::retire_providers(session, is_requested, params.replaced_check_interval);
-            plan_variant(preserving(&always, &[])).await?
+            plan_variant(preserving(&always_preserved, &[])).await?
         }
     };
 
@@ -114,15 +118,19 @@ pub(super) async fn explain(
     };
     let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
 
-    // A drift check (`defer_lock`) has the inputs of a completed plan, so the configuration has not changed. If it only
+    // `defer_lock` is set for a drift check or a requested plan with the inputs of a completed plan, so the
+    // configuration has not changed. (It is also set for a first plan, which has no drift.) If such a plan only
     // restores stored values, it is a correction, and no hypothetical plan has to prove that.
     let is_known_correction = params.defer_lock && scope.only_restores_values();
-    // The second plan is the hypothetical one. It also shows which provider inputs differ in every run, which matters if
-    // an object is missing. If it fails, the causes are derived from the dependencies instead.
+    // The second plan is the hypothetical one. It also reveals the *renewed* provider inputs: those that differ in
+    // every plan, such as a new token. They matter if an object is missing, because changed inputs may select another
+    // account. If the second plan fails, the causes are derived from the dependencies instead.
     let needs_second_plan = scope.affects_plan() && (!is_known_correction || !plan.vanished().is_empty());
     let mut renewed = BTreeSet::new();
     let mut hypothetical = None;
-    if needs_second_plan && let Ok(second) = plan_variant(without_refresh(&always, &scope.known)).await {
+    if needs_second_plan
+        && let Ok(second) = plan_variant(without_refresh(&always_preserved, &scope.known)).await
+    {
         renewed = provider_inputs::renewed(&created.provider_inputs, &second.provider_inputs);
         if !is_known_correction {
             hypothetical = Some(second.plan);
@@ -136,8 +144,8 @@ pub(super) async fn explain(
     let mut causes = scope.causes(&evidence, &edited);
     let mut drift = ClassifiedDrift::new(&scope.reverted, rules);
 
-    // The next baseline remembers the drift that no edit accounts for, and the provider inputs that were
-    // verified.
+    // The next baseline records the drift of the objects that have no change from the configuration. It also records
+    // the hashes of the provider inputs with which this plan read its objects.
     let unconfigured = scope
         .reverted
         .iter()
@@ -149,10 +157,11 @@ pub(super) async fn explain(
         limits: (!created.has_tested_inputs()).then(|| limits(&session.settings.plan)),
     };
     let mut baseline = Baseline {
-        drift: memory.after(plan, schemas, unconfigured, &always.rules),
+        drift: memory.after(plan, schemas, unconfigured, &always_preserved.rules),
         providers: inputs.verified(&lost_objects::providers_with_objects(plan)),
         ..next_baseline(session, &created, &earlier)
     };
+    // The baseline has a size limit. Drift that is in the state but does not fit into the baseline is *forgotten*.
     let dropped_drift = baseline.limit_drift();
     let remembers_all = dropped_drift.is_none();
     if plan.options.mode == Mode::RefreshOnly {
@@ -181,20 +190,21 @@ pub(super) async fn explain(
             }
         } else if remembers_all {
             // Plan again, and leave the ignored attributes as they are.
-            let sparing = plan_variant(preserving(&always, &drift.ignored)).await?;
-            let Created { plan, schemas, .. } = &sparing;
+            let replanned = plan_variant(preserving(&always_preserved, &drift.ignored)).await?;
+            let Created { plan, schemas, .. } = &replanned;
             let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
             let remaining = ClassifiedDrift::new(&scope.reverted, rules);
             // The drift differs if a set has both ignored and reported drift, or if more has drifted since.
             if remaining.reported == drift.reported {
                 causes = scope.causes(&CauseEvidence::Correction, &edited);
                 drift = remaining;
-                created = sparing;
+                created = replanned;
             }
         }
     }
 
-    // An apply updates the withheld outputs as it saves them. A plan without changes has no apply, and does so here.
+    // An output is *withheld* if it contains a secret without being sensitive. An apply updates the list of such
+    // outputs when it saves the state. A plan without changes has no apply, so the list is updated here.
     if !created.plan.wants_approval() {
         withhold_outputs(&mut baseline, &created, params, stored, &earlier)?;
     }
@@ -217,7 +227,7 @@ pub(super) async fn explain(
     })
 }
 
-/// The stored baseline, which also names the previous owner of a state that has changed hands.
+/// The stored baseline. If this Workspace takes over the state from another one, that former owner is added.
 fn earlier_baseline(session: &RunSession, stored: &Recovered) -> Baseline {
     let mut baseline = StateRecord::read(stored).baseline;
     if let Some(owner) = session.former_owner(stored) {
@@ -239,8 +249,10 @@ fn has_moved_directory(
     has_other_directory && created.bundle.may_use_absolute_paths()
 }
 
-/// Whether the plan moves objects out of a working directory that was named as in the releases with format 1. That name is
-/// a hash of the selected files, so an upgrade that selects other files can end its use without an edit.
+/// Whether the plan moves objects out of a working directory with an old kind of name.
+///
+/// The releases that stored plans in format 1 named the directory after a hash of the selected source files. An upgrade
+/// of Ashlar can select other files, and so change the directory without any edit by a user.
 fn leaves_format_1_directory(session: &RunSession, created: &Created, stored: &Recovered) -> bool {
     let uid = &session.workspace.uid;
     if !lost_files::removes_format_1_path(&created.plan, uid) {
@@ -267,8 +279,8 @@ fn lost_deletions(
         users: &created.unkept_file_users,
     };
 
-    // In the hypothetical plan, the resources of missing files still exist, unless an earlier plan has
-    // recorded their loss.
+    // The hypothetical plan does not refresh, so it shows what would be planned if no file were missing. That does not
+    // hold if the state already records an object as missing, which is known drift without attributes.
     let has_recorded_loss = scope.known.iter().any(|known| known.attributes.is_empty());
     let with_files = if has_recorded_loss { None } else { hypothetical };
     lost_files::deletions(&created.plan, &scope.reverted, with_files, &files)
@@ -303,7 +315,7 @@ fn withhold_outputs(
     Ok(())
 }
 
-/// The earlier baseline, with what the plan shows about the configuration, the source and the working directory.
+/// The earlier baseline, updated with the plan's facts about the configuration, the source and the working directory.
 fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) -> Baseline {
     let plan = &created.plan;
     let mut baseline = earlier.clone();
@@ -322,7 +334,8 @@ fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) ->
         baseline.argument_changes = minimal::count_argument_changes(created, earlier);
     }
 
-    // Record whether the source is a Flux artifact. A plan from Flux that defers changes has not seen them all yet.
+    // Record whether the source is a Flux artifact, because deletions after a switch to Flux need approval. A plan from
+    // Flux that defers changes does not show all deletions yet, so it does not record the switch.
     let is_from_flux = session.history.is_from_flux;
     if plan.options.mode == Mode::Normal && (!is_from_flux || plan.deferred.is_empty()) {
         let is_limited = !plan.options.selection.is_whole();
@@ -365,7 +378,8 @@ fn preserving(always: &Preserved, drift: &[Drifted]) -> Variant {
     }
 }
 
-/// The hypothetical plan, which sees neither new drift nor the `known` drift in the state.
+/// The variant for the hypothetical plan. It does not refresh, so it finds no new drift. It also does not revert the
+/// `known` drift, which is already in the state.
 fn without_refresh(always: &Preserved, known: &[Drifted]) -> Variant {
     Variant {
         is_hypothetical: true,

@@ -1,6 +1,7 @@
 //! Lists the moves that the apply of a plan saves, in any mode. Pure.
 //!
-//! Holds and known drift are recorded by address, and use this list to follow an object to its new address.
+//! Two records refer to objects by address: the *holds*, which make changes need approval, and the *known drift*, which
+//! is already in the state. Both use this list to follow an object to its new address.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,8 +46,10 @@ fn new(from: &ResourceInstance, to: &ResourceInstance) -> Move {
 /// (`destinations`).
 ///
 /// An object's *identity* is its type and ID. If exactly one source and one destination share an identity, they are a
-/// move. The destination of any other source is uncertain, so its move names a pattern that matches all remaining
-/// destinations of its type, or of any type if there are none.
+/// move.
+///
+/// Any other source has an uncertain destination, so its move leads to an address pattern. The pattern matches all
+/// unpaired destinations of the source's type. If there are none, it matches the unpaired destinations of all types.
 fn infer(sources: ByIdentity, mut destinations: ByIdentity) -> Vec<Move> {
     let mut moves = Vec::new();
     let mut unpaired = Vec::new();

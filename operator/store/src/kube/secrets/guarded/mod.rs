@@ -29,7 +29,8 @@ use crate::kube::{
 pub(crate) struct Claimant {
     /// The fencing number of its lock.
     pub(crate) fence: u64,
-    /// Whether nothing has been written under this lock yet.
+    /// Whether nothing has been written under this lock yet. If the Secret then already has this fencing number,
+    /// another holder got the same number, and the claim fails.
     pub(crate) is_new: bool,
 }
 
@@ -135,10 +136,12 @@ impl GuardedSecret {
         self.writer.last.metadata.resource_version.is_some()
     }
 
-    /// Changes or creates the Secret. After an error the change may have been stored, and another one can be tried.
+    /// Changes or creates the Secret. After an error, the change may or may not have been stored. The caller can still
+    /// call `update` again.
     ///
-    /// `still_held` is called before each attempt, and again after a successful one. The caller may act on the response, for
-    /// example by calling a provider, and the lock can be taken over while that response is delayed.
+    /// `still_held` fails if the lock is lost. It is called before each attempt, and again after a successful write,
+    /// because the lock can be taken over while the API server's response is delayed. Without the second call, the
+    /// caller could then call a provider without the lock.
     pub(crate) async fn update(
         &mut self,
         still_held: impl Fn() -> StoreResult<()>,

@@ -1,5 +1,6 @@
-//! Earlier versions of a state, each in a Secret of its own, which is an *entry*. Only the holder of the state lock
-//! writes them.
+//! Earlier versions of a state. Each is stored in a Secret of its own, which is called an *entry*. A version that is
+//! too large for one Secret is split across further Secrets, its *chunks*. Only the holder of the state lock writes
+//! entries and chunks.
 //!
 //! A holder can be paused and lose its lock to a *successor*. Each function that changes the history therefore takes
 //! `claimed`, the state Secret, and fails if a successor has claimed it.
@@ -135,7 +136,7 @@ impl History {
         }
 
         for entry in entries.iter().skip(limit) {
-            // The entry is deleted last, so that an interrupted deletion is repeated.
+            // The entry is deleted after its chunks, so that the next call repeats an interrupted deletion.
             if entry.is_chunked {
                 self.chunks(&entry.name).sweep_fenced(&[], claimed).await?;
             }
@@ -145,8 +146,8 @@ impl History {
         Ok(entries.into_iter().take(limit).map(|entry| entry.state).collect())
     }
 
-    /// Whether `version` must be archived. That is always so unless the previous apply failed: repeated attempts of a failing
-    /// change must not push the state from before that change out of the history.
+    /// Whether `version` must be archived. It always must, unless the previous apply failed. If every retry of a
+    /// failing change added an entry, the history would soon lose the state from before that change.
     async fn needs_entry(&self, version: &Version<'_>, newest: Option<&Entry>) -> bool {
         let Some(newest) = newest else {
             return true;
@@ -173,8 +174,8 @@ impl History {
 
     /// Rewrites each readable version with the active key.
     ///
-    /// This includes versions that already use that key, so that an earlier holder's delayed write with another key
-    /// conflicts.
+    /// Versions that already use that key are rewritten too, which changes their resource versions. A delayed write by
+    /// an earlier lock holder, which may use another key, then fails with a conflict.
     pub(super) async fn reencrypt(&self, claimed: &GuardedSecret) -> StoreResult<()> {
         for entry in self.entries_without_orphans(claimed).await? {
             match self.read(&entry.name).await {

@@ -12,7 +12,7 @@ use ashlar_syntax::{Expr, ExprKind, For, Literal, ObjectItem, Step, Traversal};
 use super::{Scope, Tracer, dependency};
 use crate::plugin::create::terragrunt::provenance::{Origin, Part, Provenance, Shape};
 
-/// The longest text that is retained for a template. A longer one cannot be a path.
+/// The size limit of the text that is retained for a template. A longer text cannot be a file path.
 const MAX_TEXT: usize = 4096;
 
 impl Tracer<'_> {
@@ -44,6 +44,7 @@ impl Tracer<'_> {
             ExprKind::Conditional { condition, yes, no } => {
                 let [condition, yes, no] = [condition, yes, no].map(|expr| self.expression(expr, scope));
                 let result = yes.either(&no).taint(&condition.origins);
+                // Remember both results if the condition depends on nothing but environment variables.
                 if condition.may_select() && !result.is_object() {
                     result.with_shape(Shape::Choice(Rc::new([yes, no])))
                 } else {
@@ -164,6 +165,7 @@ impl Tracer<'_> {
     }
 
     fn for_expression(&mut self, expr: &For, scope: &mut Scope) -> Provenance {
+        // If the collection is a dependency's output, make the placeholder for that output a list, as `tolist` does.
         let collection = self.expression(&expr.collection, scope);
         self.trace
             .placeholders
@@ -197,7 +199,8 @@ impl Tracer<'_> {
 /// Applies the attribute and index steps of a reference to a value.
 fn follow(value: Provenance, steps: &[Step]) -> Provenance {
     steps.iter().fold(value, |value, step| {
-        // An object converts a number to a key, which can differ from the number's source text.
+        // An object converts a numeric index to a key, which can differ from the source text: `[1.0]` selects `"1"`.
+        // The result may then be any attribute of the object.
         let is_number = matches!(
             step,
             Step::Index {
