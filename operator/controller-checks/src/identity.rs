@@ -1,5 +1,8 @@
 //! Keyed hashes that name a check's objects and authenticate its results. Pure.
 //!
+//! A *check* is a container that examines a plan for a policy rule. Its *scope* is the Workspace or the pull request
+//! preview to which the plan belongs.
+//!
 //! The *seal* of a result is a keyed hash of its fields and of the check's [`Identity`]. Seals are stored in statuses,
 //! so the inputs of the hashes must not change between releases.
 
@@ -12,12 +15,12 @@ use subtle::ConstantTimeEq;
 
 use crate::snapshot::Snapshot;
 
-/// Computes the keyed hashes. Its key is derived like a Workspace's, but from a name that is not a valid UID, so no run
-/// receives it.
+/// Computes the keyed hashes. Its key is derived like a Workspace's key, but from the name `checks` in place of a UID.
+/// No Workspace can have that UID, so no run receives the key.
 pub(crate) struct Signer(WorkspaceKeys);
 
-/// Identifies a check: one version of one rule, for one plan of one scope. A user's request to reconcile also gives the
-/// check a new identity.
+/// Identifies a check: one version of one rule, for one plan of one scope, in one round. A user's request to reconcile
+/// begins a new *round*, so that the check runs again.
 pub(crate) struct Identity<'a> {
     signer: &'a Signer,
     hash: String,
@@ -59,9 +62,11 @@ impl Signer {
         )
     }
 
-    /// A hash of the rule with its files and variables.
+    /// The *version* of a rule: a hash of the rule and of `snapshot`, which has the contents of its files and
+    /// variables.
     ///
-    /// A rule whose files or variables are unavailable has no snapshot. Under that version, it can only be inconclusive.
+    /// `snapshot` is `None` if the files or variables are unavailable. The check cannot run then, so the only possible
+    /// result for that version is inconclusive.
     pub(crate) fn version(&self, rule: &CheckRule, snapshot: Option<&Snapshot>) -> String {
         let content = snapshot.map(|snapshot| self.0.keyed_hash(&snapshot.encode()));
         self.hash("version", json!([rule.name, rule.rule, content]))
@@ -84,7 +89,7 @@ impl Signer {
 }
 
 impl Identity<'_> {
-    /// The name of the Job that follows this number of ended attempts.
+    /// The name of the next Job, after `attempts` attempts have ended.
     pub(crate) fn job_name(&self, attempts: i32) -> String {
         format!("ashlar-check-{:.32}-{}", self.hash, attempts.saturating_add(1))
     }
@@ -110,6 +115,7 @@ impl Identity<'_> {
     pub(crate) fn find(&self, recorded: &[CheckResult]) -> Option<CheckState> {
         let mut results = recorded.iter().map(original);
         let mut state = results.find_map(|result| self.verify(&result))?;
+        // Earlier releases recorded a missing export only in the result's message.
         state.awaits_export |= reports_missing_export(&state.result);
         Some(state)
     }
@@ -127,7 +133,8 @@ impl Identity<'_> {
     }
 }
 
-/// Preserves the rule's recorded result while it cannot be verified, because the rule's files are temporarily unreadable.
+/// Preserves the rule's recorded result while the rule's files are temporarily unreadable. The check's identity depends
+/// on those files, so the result cannot be verified during that time.
 ///
 /// Returns `pending` with the recorded result as JSON in its `seal` field, from which [`Identity::find`] later recovers it.
 pub(crate) fn carry_over(pending: CheckResult, recorded: &[CheckResult]) -> CheckResult {
@@ -138,7 +145,7 @@ pub(crate) fn carry_over(pending: CheckResult, recorded: &[CheckResult]) -> Chec
     }
 }
 
-/// The result that [`carry_over`] has stored in this one, or else this one.
+/// The result that [`carry_over`] has stored in the `seal` field of `result`, or `result` itself if there is none.
 fn original(result: &CheckResult) -> CheckResult {
     serde_json::from_str(&result.seal).unwrap_or_else(|_| result.clone())
 }

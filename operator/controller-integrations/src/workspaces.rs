@@ -1,4 +1,4 @@
-//! A task's view of the Workspaces in its namespace.
+//! The Workspaces in one namespace, as the task of a Repository or a Notifier sees them.
 //!
 //! A *shard* is the set of objects that an operator's label selector matches.
 
@@ -57,7 +57,8 @@ pub(crate) struct WorkspaceView<T> {
     pub(crate) by_name: BTreeMap<String, T>,
     /// The names of the Workspaces that must be read again.
     outdated: BTreeSet<String>,
-    /// Sets of labels that are known to match the shard's selector. A Workspace with one of them needs no further request.
+    /// The label sets that are known to match this operator's selector. If a Workspace has exactly such a set,
+    /// `shard_of` needs no request.
     shard_labels: BTreeSet<BTreeMap<String, String>>,
     rebuild_at: Instant,
 }
@@ -80,7 +81,8 @@ impl<T> WorkspaceView<T> {
         self
     }
 
-    /// Reads the Workspaces among `changed`. After an error, the next call reads the remaining ones.
+    /// Reads the Workspaces that `changed` names, or lists all Workspaces if a rebuild is due. After an error, the next
+    /// call reads the Workspaces that remain outdated.
     pub(crate) async fn refresh(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<()> {
         let workspaces = changed
             .iter()
@@ -113,7 +115,8 @@ impl<T> WorkspaceView<T> {
         let mut all = BTreeMap::new();
         let mut interval = REBUILD_INTERVAL;
         if selector.is_some() && self.lists_other_shards {
-            // This lists every Workspace. The next list replaces the entries of this shard.
+            // First list every Workspace as if it were in another shard. The list with the selector, below, then
+            // overwrites the entries of this operator's own Workspaces.
             all.extend(list(task, &self.select, None, Shard::Other).await?);
             interval = SHARD_INTERVAL;
         }

@@ -11,9 +11,10 @@
 //! # Terms
 //!
 //! - A *run* is one command, such as a plan or an apply. Each run has its own [`Plugins`].
-//! - A *tenant* owns processes in the pool. It is a Workspace, or a group of Workspaces in shared checks.
-//! - A *check* is a periodic plan that looks for drift. In a *shared check*, the Workspaces of a group use the same
-//!   processes concurrently. See [`Purpose`].
+//! - A *check* is a periodic plan that looks for drift. In a *shared check*, several Workspaces use the same processes
+//!   concurrently. See [`Purpose`].
+//! - A *tenant* owns processes in the pool. It is one Workspace, or the Workspaces whose shared checks use the same
+//!   processes.
 //! - The *supervisor* is a process between the operator and a sandboxed program. It kills the program's descendants.
 //! - The *relay* runs in a sidecar's container. It starts the provider, and forwards connections to it. See [`relay()`].
 //!
@@ -21,14 +22,16 @@
 //!
 //! - A crash, timeout or invalid response becomes an error that names the provider and the call.
 //! - Responses and logs use bounded memory.
-//! - A provider ends with its parent, together with its children, and its supervisor exits only after all of them. In
-//!   the CLI, the children of a provider that exits normally survive.
-//! - A process is reused only by the same tenant with the same files, variables and configuration, and never after a
-//!   failure or by an apply that has waited. The exception is a shared check ([`Purpose::SharedCheck`]), from which
-//!   only "nothing changed" is concluded.
-//! - Shared schemas come from a process that received no tenant data. A schema from a tenant's environment
-//!   ([`Plugins::schema_in_environment`]) is not shared.
-//! - A start waits for memory for a bounded time, and only while another run or an idle process can free some.
+//! - When the process that started a provider exits, the provider and its children end too. A supervisor exits only
+//!   after all of them. In the CLI, the children of a provider that exits normally survive.
+//! - A process is reused only by the same tenant, with the same files, variables and configuration. The exception is a
+//!   shared check ([`Purpose::SharedCheck`]), whose result is trusted only if it finds no changes.
+//! - A process is never reused after a failure. An apply that does not immediately follow its plan also gets new
+//!   processes, because the login session of an idle process may have expired.
+//! - A schema is shared between tenants only if it comes from a process that received no tenant data. A schema from a
+//!   tenant's environment ([`Plugins::schema_in_environment`]) is not shared.
+//! - The start of a provider waits for memory for a bounded time, and only while another run or an idle process can
+//!   free memory.
 //! - A sidecar serves one run at a time, with one configuration. A run never reconnects, so no request is sent twice.
 //! - No process hangs or panics for lack of a thread: threads come from `thread::Builder`, whose error is handled.
 //!

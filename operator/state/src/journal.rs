@@ -1,7 +1,9 @@
 //! The journal of changes since the state was last saved, and recovery from it. `ashlar-store` stores the bytes.
 //!
 //! A journal consists of JSON lines, each with a sequence number and a checksum. An *intent* is written before a
-//! provider call, and an *outcome* after it. An intent is *pending* until an outcome with the same subject follows it.
+//! provider call, and an *outcome* after it. Both name a *subject*: the object or action that the call affects. An
+//! intent is *pending* until an outcome with the same subject follows it. A *move* records that an object was deposed
+//! or restored. Intents, outcomes and moves are the journal's *records*.
 //!
 //! The records are meaningful only on top of the right state. A *basis* line therefore gives the digest of a state, and
 //! the number of the last record that this state *covers*, or already contains. A journal is replayed only over a state
@@ -76,8 +78,8 @@ fn restore_object(
     Ok(())
 }
 
-/// Builds the outcome that resolves an uncertain change by accepting the object, or its absence, in `state`. The
-/// outcome of an action has no object.
+/// Builds the outcome that resolves an uncertain change by accepting `state` as correct. The outcome has the subject's
+/// object from `state`. It has no object if `state` has none, or if the subject is an action.
 pub fn outcome_from_state(state: &State, subject: &Subject) -> Result<Outcome, Diags> {
     let object = match subject {
         Subject::Action(_) => None,
@@ -98,8 +100,8 @@ pub fn outcome_from_state(state: &State, subject: &Subject) -> Result<Outcome, D
 
 /// Returns the intents that are pending, or whose result differs from `state`.
 ///
-/// Use this instead of [`replay`] if `state` is not a basis of the journal. Any recorded change may then have been
-/// undone or repeated since, so it is reported instead of applied.
+/// Use this instead of [`replay`] if `state` is not a basis of the journal. Another writer may then have undone or
+/// repeated any recorded change, so the changes are reported instead of applied.
 pub fn uncertain_changes(state: &State, records: &[Record]) -> Result<Vec<Intent>, Diags> {
     let (replayed, pending) = replay(state.clone(), records)?;
 
@@ -153,10 +155,11 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Parses a journal. Also returns the length of its valid part, to which the caller must truncate it before
-    /// appending.
+    /// Parses a journal. Also returns the length of its valid part in bytes. The caller must truncate the stored
+    /// journal to that length before appending.
     ///
-    /// Crash safety: a crash can tear only the last line, which is dropped. Damage to an earlier line is an error.
+    /// Crash safety: a crash can leave only the last line *torn*, or partly written. That line is dropped. Damage to an
+    /// earlier line is an error.
     pub fn read(bytes: &[u8]) -> Result<(Self, usize), Diags> {
         let mut journal = Journal::default();
         let mut valid_length = 0;
@@ -290,9 +293,10 @@ impl Journal {
         self.bases = vec![Basis::new(digest, covered)];
     }
 
-    /// Restarts the journal from a state that covers all records, with only the given pending intents. Numbering
-    /// continues from at least `number`.
+    /// Restarts the journal from the state with this digest, which covers all records so far. Only the `pending`
+    /// intents are retained. The next record gets a sequence number above `number` and above all earlier ones.
     pub fn rebase(&mut self, digest: &str, pending: &[Intent], number: u64) {
+        // The pending intents take the numbers that end at `last`, so `last` must be at least their count.
         let last = self.last().max(number).max(pending.len() as u64);
         self.records = pending.iter().cloned().map(Record::Intent).collect();
         self.offset = last - self.records.len() as u64;

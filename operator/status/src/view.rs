@@ -126,7 +126,8 @@ impl<'a> StatusView<'a> {
         )
     }
 
-    /// Whether the Workspace cannot compute its inputs, so that its status has those of an earlier revision.
+    /// Whether the operator cannot compute the Workspace's inputs. The status then still shows the inputs of an earlier
+    /// revision.
     pub fn has_outdated_inputs(self) -> bool {
         self.class().is_some_and(ReasonClass::has_outdated_inputs)
     }
@@ -144,7 +145,7 @@ impl<'a> StatusView<'a> {
         self.condition_with("Reconciling", TRUE).is_some()
     }
 
-    /// Whether the operator is working on the Workspace now. A periodic check or a wait for a retry does not count.
+    /// Whether the operator is working on the Workspace now. A drift check or a wait for a retry does not count.
     pub fn is_progressing(self) -> bool {
         let reconciling = self.condition_with("Reconciling", TRUE);
         reconciling.is_some_and(|condition| condition.reason == Reason::Progressing.as_str())
@@ -163,7 +164,8 @@ impl<'a> StatusView<'a> {
             .filter(|applied| applied.reason != Reason::Cancelled.as_str())
     }
 
-    /// The `SourceReady` condition, if it is false. A failed poll leaves the Workspace ready.
+    /// The `SourceReady` condition, if it is false. `Ready` can still be true, because a failed poll of the source does
+    /// not change it.
     pub fn failed_source(self) -> Option<&'a Condition> {
         self.condition_with("SourceReady", FALSE)
     }
@@ -232,7 +234,7 @@ impl<'a> StatusView<'a> {
         rules.map_or(&[], |rules| &rules.results)
     }
 
-    /// The results of the checks of the plan with this digest. A status can also have those of an earlier plan.
+    /// The check results for the plan with this digest. The status can also contain results for an earlier plan.
     pub fn checks_of(self, digest: &str) -> impl Iterator<Item = &'a CheckResult> {
         self.status
             .checks
@@ -244,7 +246,7 @@ impl<'a> StatusView<'a> {
     pub fn is_applying(self) -> bool {
         self.status.run.as_ref().is_some_and(|run| match run.phase {
             RunPhase::Applying => true,
-            // A plan can be stopping too, but only an apply has a name.
+            // A plan can be stopping too. Only an apply sets `name`, which names its Run object.
             RunPhase::Stopping => run.name.is_some(),
             RunPhase::Fetching | RunPhase::Planning | RunPhase::Ended => false,
         })

@@ -20,8 +20,8 @@ use super::context::ApplyContext;
 use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
-    /// Runs the creation-time provisioners. Their errors are returned in `Ok`; `Err` means that encoding the object
-    /// failed.
+    /// Runs the creation-time provisioners. Their errors are returned in `Ok`. `Err` means that the object could not be
+    /// encoded.
     ///
     /// Crash safety: the object is already recorded as tainted, and becomes ready only after all provisioners succeed.
     pub(super) async fn run_create_provisioners(
@@ -142,8 +142,10 @@ impl ApplyContext<'_> {
         diags
     }
 
-    /// Runs a provisioner under a permit and reports its progress. The values must be wholly known and retain their
-    /// marks. After a stop request, a destroy-time provisioner is skipped, but a creation-time one still runs.
+    /// Runs a provisioner within the limit on parallelism, and reports its progress. `arguments` and `connection` must
+    /// be wholly known, and must still have their marks.
+    ///
+    /// After a stop request, a destroy-time provisioner is skipped. A creation-time provisioner is not skipped here.
     async fn run_provisioner(
         &self,
         address: &ResourceInstance,

@@ -6,7 +6,8 @@
 use ashlar_addr::Provider;
 use ashlar_diag::{Diag, Span};
 
-/// Explains why a name is not a valid type or namespace: alphanumeric words joined by single hyphens.
+/// Explains why a name is not a valid type or namespace, or returns `None` if it is valid. A valid name consists of
+/// alphanumeric words joined by single hyphens.
 pub(crate) fn invalid_name_reason(name: &str) -> Option<&'static str> {
     let is_word = |word: &str| !word.is_empty() && word.chars().all(char::is_alphanumeric);
     if name.split('-').all(is_word) {
@@ -53,7 +54,8 @@ pub(crate) fn source(text: &str, span: Span) -> Result<Provider, Diag> {
         ));
     }
 
-    // A namespace can also have underscores between its words. The legacy namespace has an error of its own.
+    // A namespace can also have underscores between its words. The legacy namespace `-` is accepted here, because a
+    // separate error reports it.
     if let Some(namespace) = segments.next()
         && namespace != Provider::LEGACY_NAMESPACE
         && let Some(reason) = invalid_name_reason(&namespace.replace('_', "-"))

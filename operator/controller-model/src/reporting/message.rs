@@ -32,14 +32,15 @@ pub struct Redactor {
     /// The engine's redactor, which also knows evaluated values and those in the state.
     #[serde(skip)]
     engine: Option<ashlar_provider::Redactor>,
-    /// The secrets that the configuration also has as public constants, such as a user name. [`Self::redact`] still
-    /// replaces them, but [`Self::finds_secret`] does not count a text that contains one as a copy of a secret.
+    /// The *public constants*: secrets that also appear as plain text in the configuration, such as a user name.
+    /// [`Self::redact`] still replaces them, but [`Self::finds_secret`] ignores them.
     #[serde(skip)]
     public: Option<Arc<Redactor>>,
 }
 
 impl Redactor {
-    /// Adds a secret and its decoded forms. A form that is shorter than `MIN_SECRET_BYTES` is ignored.
+    /// Adds a secret. If the secret looks escaped, its decoded forms are added too. Any form that is shorter than
+    /// `MIN_SECRET_BYTES` is ignored.
     pub fn add(&mut self, secret: &str) {
         let secret = secret.trim();
         for form in decoded_forms(secret).chain([secret.to_owned()]) {
@@ -60,7 +61,8 @@ impl Redactor {
 
     /// Adds those secrets of `other` that occur in the JSON document `json`.
     pub fn extend(&mut self, other: &Self, json: &str) {
-        // Terraform's state format escapes these characters too.
+        // Terraform's state format escapes `<`, `>` and `&`, but `serde_json` does not. Undo those escapes, so that the
+        // secrets encoded below can match.
         let json = json
             .replace("\\u003c", "<")
             .replace("\\u003e", ">")
@@ -276,7 +278,8 @@ pub fn truncate(text: &str) -> String {
     truncate_to(text, MAX_MESSAGE_BYTES)
 }
 
-/// Appends the source revision to an error message. The user may expect the run to have used another revision.
+/// Appends the source revision to an error message, because the run may have used a different revision than the user
+/// expects.
 pub fn with_revision(message: &str, revision: &str) -> String {
     let suffix = format!("\nSource revision: {revision:.150}");
     truncate_to(message, MAX_MESSAGE_BYTES.saturating_sub(suffix.len())) + &suffix

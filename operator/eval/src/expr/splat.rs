@@ -14,6 +14,8 @@ use super::evaluator::Evaluator;
 use super::resolve::{Binding, Frame};
 
 impl Evaluator<'_> {
+    /// Evaluates `each` for every element of `source`. In `var.list[*].id`, `source` is `var.list`, `marker` is the
+    /// span of `[*]`, and `each` reads `id` from an element.
     pub(crate) fn splat(
         &self,
         expr: &Expr,
@@ -57,9 +59,10 @@ impl Evaluator<'_> {
                 let ty = Type::tuple(types.iter().map(|ty| projection.ty(ty)));
                 Ok(ops::unknown_refined(ty, Refinement::not_null()))
             }
-            // The only element keeps the marks of the source.
+            // Any other non-null value is treated as a tuple with one element. That element keeps the source's marks.
             _ if value.is_not_null() => Ok(projection.tuple(slice::from_ref(&value))),
-            // The value can become null, so the length is unknown. It is projected only to report errors.
+            // This unknown value may turn out to be null, so the result has either zero elements or one. `each` is
+            // evaluated only to report its errors.
             _ => {
                 projection.value(value.clone());
                 Ok(Value::dynamic())
@@ -114,11 +117,12 @@ impl Projection<'_, '_> {
         value
     }
 
+    /// The type of the result for an element of type `element`.
     fn ty(&mut self, element: &Type) -> Type {
         self.value(Value::unknown(element.clone())).ty()
     }
 
-    /// The result type of an element after errors were already reported.
+    /// Like `ty`, but discards the diagnostics. It is used after the elements' errors have been reported.
     fn fallback_type(&self, element: Type) -> Type {
         self.evaluate(Value::unknown(element)).0.ty()
     }

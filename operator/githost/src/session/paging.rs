@@ -96,8 +96,9 @@ impl Session {
             all.extend(items);
 
             if !has_next_page(&reply.response, number, count, all.len()) {
-                // Do not cache a full last page. An ETag covers only the body, so the host would still confirm this
-                // page, with its outdated headers, after another page has been added.
+                // Do not cache a full last page. A new item would start another page, and change only the headers of
+                // this one. An ETag covers only the body, so the host would answer "not modified", and the cached
+                // headers would hide the new page.
                 if count >= PAGE_SIZE {
                     self.forget(&url);
                 }
@@ -130,11 +131,13 @@ fn has_next_page(response: &ApiResponse, number: usize, count: usize, received: 
         .header("x-next-page")
         .is_some_and(|next| !next.trim().is_empty());
 
-    // Some of Gitea's listings have only a total. It includes items that the pages omit, such as pending reviews.
+    // Some of Gitea's listings report only a total. The total includes hidden items, such as pending reviews, so
+    // `received` may never reach it.
     let total = response
         .header("x-total-count")
         .and_then(|total| total.parse::<usize>().ok());
-    // An empty page therefore ends the listing only if the pages so far had capacity for the whole total.
+    // A page can be empty because all its items are hidden. An empty page therefore ends the listing only if the total
+    // would fit in the pages read so far.
     let may_have_more = |total: usize| count > 0 || number * GITEA_PAGE_SIZE < total;
     let is_incomplete = total.is_some_and(|total| received < total && may_have_more(total));
     has_link || has_number || is_incomplete

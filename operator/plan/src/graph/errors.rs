@@ -20,7 +20,8 @@ pub fn cycle_errors(graph: &Graph<Node>) -> Diags {
     }
 }
 
-/// Reports orphaned objects whose provider configuration was removed. No other configuration may destroy them.
+/// Reports each object that is no longer in the configuration, if its provider configuration was removed too. Only the
+/// provider configuration that the state records may destroy such an object.
 pub fn orphan_provider_errors(graph: &Graph<Node>, inputs: &GraphInputs<'_>) -> Diags {
     let mut errors = Diags::new();
     for node in graph.nodes() {

@@ -78,7 +78,8 @@ impl Program {
         let mut output = Receiver::from_owned_fd(OwnedFd::from(reader))?;
         let mut spawned = ChildProcess::start(command, is_supervised).await?;
 
-        // Forward the output until it closes, or until the grace period after the exit of a supervised program ends.
+        // Forward the output until it closes. In the sandbox, a *supervisor* process kills the program's descendants
+        // when the program exits, so forwarding also ends `OUTPUT_GRACE` after that exit.
         let mut chunk = vec![0; 16 << 10];
         let mut exited: Option<(ExitStatus, Instant)> = None;
         let mut stop = std::pin::pin!(stop);

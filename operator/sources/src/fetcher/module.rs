@@ -28,7 +28,7 @@ pub type DownloadCallback<'a> = &'a (dyn Fn(&str, Option<&Version>) + Send + Syn
 
 impl Fetcher {
     /// Returns the package of a module and its pin. Passing the pin to a later call yields the same content or an
-    /// error. A pin is ignored if its source differs or its version no longer matches.
+    /// error. A pin is ignored if it is for another source, or if the `version` constraints exclude its version.
     ///
     /// `pin` must come from trusted storage, because its digest selects cached content without an access check. The
     /// module is in the subdirectory [`Pin::folder`], which may not exist.
@@ -85,15 +85,15 @@ impl Fetcher {
                     ..module.clone()
                 };
                 let registry = ModuleRegistry::discover(&package.context, credentials, &module.host).await?;
-                let version = match pin.and_then(pinned_version) {
+                let selected = match pin.and_then(pinned_version) {
                     Some(version) => version,
                     None => registry.select_version(module, version).await?,
                 };
 
-                on_download(&name, Some(&version));
-                let remote = registry.locate(module, &version).await?;
+                on_download(&name, Some(&selected));
+                let remote = registry.locate(module, &selected).await?;
                 let content = package.fetch(&remote).await?;
-                (content, Some(version), remote.folder.to_string())
+                (content, Some(selected), remote.folder.to_string())
             }
         };
 
@@ -142,7 +142,8 @@ fn pinned_version(pin: &Pin) -> Option<Version> {
 
 /// Whether `pin` is for this source, and its version is still allowed.
 fn pin_applies(pin: &Pin, source: &ModuleSource, constraints: &Constraints) -> bool {
-    // A local path is never pinned, so that edits take effect as they do with Terraform's symbolic link.
+    // A pin never applies to a plain `file://` source, so edits to its files take effect. Terraform has the same
+    // behavior, because it creates a symbolic link to such a directory.
     if let ModuleSource::Remote(package) = source
         && has_scheme(package, "file")
         && package.getter.as_deref().is_none_or(|getter| getter == "file")

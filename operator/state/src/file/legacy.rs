@@ -57,7 +57,8 @@ struct Object {
     tainted: bool,
 }
 
-/// Returns the same state in format 4. A resource appears once for each instance, which the reader merges.
+/// Returns the same state in format 4. The result has a separate resource entry for each instance. The reader of format
+/// 4 merges the entries of one resource.
 pub(crate) fn upgrade(bytes: &[u8], version: u64) -> Result<Vec<u8>, Diags> {
     let file: File = serde_json::from_slice(bytes)
         .map_err(|error| Diag::error(INVALID_FORMAT, describe(bytes, &error)))?;
@@ -152,8 +153,11 @@ fn upgrade_object(mut old: Object, index: Option<i64>, deposed: &str, version: u
     })
 }
 
-/// Renames the length keys of maps from `#` to `%`. Before format 3, maps used `#` as lists do, so a map is recognized
-/// by a key that is not an index. An empty collection could be either, so its length is removed.
+/// Renames the length keys of maps from `#` to `%`.
+///
+/// Flat attributes store the length of a collection under its own key, such as `tags.%` for a map or `ports.#` for a
+/// list. Before format 3, maps used `#` too, so a map is recognized by an element whose key is not a number. An empty
+/// collection could be a list or a map, so its length key is removed.
 fn mark_maps(attributes: &mut BTreeMap<String, String>) {
     let is_index = |rest: &str| {
         rest.split('.')

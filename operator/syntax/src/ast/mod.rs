@@ -27,8 +27,8 @@ pub struct Body {
     pub attributes: Vec<Attribute>,
     /// Nested blocks in source order.
     pub blocks: Vec<Block>,
-    /// The range including the braces. For a single-line block it is the argument, and for a file it starts at the
-    /// first token.
+    /// The range of the body, including its braces. For a single-line block, it is the range of the block's only
+    /// argument. For a file, it starts at the first token.
     pub span: Option<Span>,
     /// The empty span at the end of `span`.
     pub end: Option<Span>,
@@ -38,8 +38,10 @@ pub struct Body {
     pub faults: Vec<Diag>,
     /// Errors for the JSON properties that the schema does not declare.
     pub unwanted: Vec<Diag>,
-    /// `Some` if an override file was merged into this body. It lists the arguments that only the override sets, which
-    /// do not satisfy a required argument. In such a body, items that the schema does not declare are ignored.
+    /// `Some` if an override file was merged into this body. Items that the schema does not declare are then ignored.
+    ///
+    /// The list has the arguments that only the override sets. If such an argument is required, it still counts as
+    /// missing.
     pub overridden: Option<Vec<Arc<str>>>,
     /// The undecoded contents of a JSON body. If set, `attributes` and `blocks` are empty.
     pub unread: Option<Box<JsonBody>>,

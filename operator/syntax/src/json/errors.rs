@@ -18,7 +18,8 @@ pub(super) enum Recovery {
     SkipContainer,
 }
 
-/// Describes an invalid delimiter. A comma is invalid after a value only if a closing bracket follows it.
+/// Describes the token `found`, which is not valid as the delimiter after `position`. After a property or an element,
+/// the parser passes a comma here only if it is a trailing comma.
 pub(super) fn invalid_delimiter(position: Position, found: Kind) -> (Diag, Recovery) {
     use Position::{Element, Key, Property};
     // The misspelling is Terraform's, and tools match on it.
@@ -88,7 +89,8 @@ pub(super) fn invalid_value(found: Kind, text: &str) -> Diag {
     }
 }
 
-/// Describes a string that is malformed at byte `offset`. The span is empty at the end of the string.
+/// Describes a string that is malformed at byte `offset`. The error points at that byte. If the offset is at or after
+/// the string's last byte, the error's span is empty.
 pub(super) fn invalid_string(string: Span, offset: usize) -> Diag {
     let limit = string.end as usize;
     let start = limit.min(string.start as usize + offset);

@@ -28,7 +28,8 @@ const TUPLE_GROUP: &str = "Grouping with \"...\" is allowed only in a for expres
 const FOR_WEIGHT: u32 = 2;
 
 impl Parser<'_> {
-    /// Parses a header after its `for` keyword. Errors use `summary`, and their context starts at `from`.
+    /// Parses a header after its `for` keyword. `open` is the span of the opening delimiter. An error gets `summary`,
+    /// and the source range that it shows as context starts at `from`.
     pub(super) fn for_header(
         &mut self,
         open: Span,

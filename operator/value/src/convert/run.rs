@@ -75,8 +75,8 @@ fn element_step(source: &Value, index: usize) -> PathStep {
     }
 }
 
-/// Removes the marks of a null. Terraform does so when a null becomes part of an object, a set, or a list that is converted
-/// from a collection.
+/// Removes the marks of a null. Terraform does so for the attributes of an object and the elements of a set. It does so
+/// for the elements of a list too, unless the list is converted from a tuple.
 fn unmark_null(value: Value) -> Value {
     if value.is_null() { value.unmark().0 } else { value }
 }
@@ -144,7 +144,7 @@ fn assemble(to: &Type, source: &Value, items: Vec<Value>) -> Result<Value, Conve
     collection.ok_or_else(|| error(format!("a {kind} cannot hold elements of different types")))
 }
 
-/// Returns an empty collection. An element type of `any` is taken from the source.
+/// Returns an empty collection of type `to`. If its element type is `any`, the source's element type is used instead.
 fn empty_collection(to: &Type, source: &Value) -> Value {
     let element = match to.element() {
         Some(element) if *element != Type::Dynamic => element.without_optional(),

@@ -63,7 +63,8 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
         ("suspend", json!(state.is_elsewhere)),
         ("dialect", json!(dialect.name())),
         ("source", source),
-        // The suffix is always explicit, because a Workspace's default suffix differs from its name if that ends in a number.
+        // Always set the suffix. If a Workspace's name ends in a number, its default suffix includes a hash, and would
+        // not select tofu-controller's state.
         ("state", json!({"secretSuffix": state.suffix})),
         ("terraformWorkspace", json!(state.workspace)),
         ("interval", json!(interval)),

@@ -1,4 +1,4 @@
-//! Converts progress events to JSON messages.
+//! Converts progress events to JSON messages. As in Terraform's format, the field `hook` has the details of a message.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_port::{ActionInvocation, Activity, DisplayId, Event, Task};
@@ -193,7 +193,7 @@ fn failed(task: &Task, seconds: u64) -> Option<Message> {
     ))
 }
 
-/// In Terraform's format, the field `hook` has the details of a progress message.
+/// A message of type `kind` whose only additional field is `hook`.
 fn hook_message(text: String, kind: &'static str, hook: Json) -> Message {
     Message::info(text, kind, json!({ "hook": hook }))
 }

@@ -1,8 +1,8 @@
 //! What the entries of each pull request must describe, given the current Workspaces and policies.
 //!
 //! An *entry* is the preview of one pull request for one Workspace. Its *basis* holds hashes of the inputs from which
-//! it was computed. In each step, the task hashes the current inputs here, and `decide` resets the entries whose basis
-//! differs.
+//! it was computed. In each step, the Repository's task hashes the current inputs here. If an entry's basis differs,
+//! `decide` *resets* the entry, which discards its result. A *target* is a Workspace that gets previews.
 
 use std::collections::BTreeMap;
 
@@ -38,7 +38,8 @@ impl<'a> Expectations<'a> {
         }
     }
 
-    /// Cheaper than [`Self::new`], because it does not hash the Workspaces. Do not call [`Self::listing`] on the result.
+    /// For a Repository without open pull requests. It is cheaper than [`Self::new`], because it does not hash the
+    /// Workspaces. Do not call [`Self::listing`] on the result, which would list no Workspaces.
     pub(crate) fn without_open_requests(repository: &'a Repository, targets: &'a Targets) -> Self {
         Self {
             repository,
@@ -47,6 +48,8 @@ impl<'a> Expectations<'a> {
         }
     }
 
+    /// The expected basis of the pull request's entries, for each Workspace that follows the pull request's target
+    /// branch.
     pub(crate) fn listing(&self, request: &TrackedRequest) -> Listing<'_> {
         let branch = &request.status.target_branch;
         let followers = self
@@ -62,16 +65,17 @@ impl<'a> Expectations<'a> {
         }
     }
 
-    /// Whether the pull request's outdated entries are reset now.
+    /// Whether the pull request's outdated entries may be reset now.
     ///
-    /// While the host is unavailable, a Workspace may have fetched the merge of a pull request that still looks open. A
-    /// reset would discard the previewed plans, so it is limited to pull requests that have no entries for their
-    /// current commits.
+    /// While the Git host is unavailable, a merged pull request still looks open. A Workspace may already have fetched
+    /// the merge, which makes its entry look outdated. A reset would then discard the previewed plan. During an outage,
+    /// a reset is therefore allowed only if the pull request has no entries for its current commits, and the branch of
+    /// every target is known.
     pub(crate) fn may_reset(&self, request: &TrackedRequest, is_host_available: bool) -> bool {
         is_host_available || (self.targets.are_resolved() && !self.has_entries_for_head(request))
     }
 
-    /// Whether the pull request has entries, and they are for its current commits and target.
+    /// Whether the pull request has entries, and all of them are for its current commits and target branch.
     fn has_entries_for_head(&self, request: &TrackedRequest) -> bool {
         let change = self.change_hash(request);
         let entries = &request.status.workspaces;

@@ -66,7 +66,8 @@ pub struct ReviewContext {
     pub cause: Option<String>,
     /// What would delay the apply even after an approval, such as a freeze or a closed window.
     pub delays: Vec<String>,
-    /// The digest and cause of the latest plan. A plan with the same digest keeps that cause.
+    /// The digest and cause of the latest plan. If the new plan has the same digest, it gets this cause instead of
+    /// `cause`.
     pub latest: Option<(String, String)>,
 }
 

@@ -18,7 +18,8 @@ use super::{
 };
 use crate::cluster::watches::index::ObjectKey;
 
-/// How long the waiting Workspaces of an Application share a lookup. It is shorter than their polling interval.
+/// How long the waiting Workspaces of one Argo CD Application share a *lookup*, which is one read of that Application.
+/// This is shorter than their polling interval.
 const SHARED_FOR: SignedDuration = SignedDuration::from_secs(10);
 
 /// What a Workspace waits for.
@@ -35,19 +36,21 @@ pub(crate) enum Awaited {
 pub(crate) struct SyncWait {
     /// Whether the Application is syncing or deleting its objects, so that the advice can change.
     pub(crate) is_active: bool,
-    /// Whether a later sync could need advice. One that leaves the Workspace unchanged triggers no reconcile.
+    /// Whether a later sync could start to wait for this Workspace. A sync that leaves the Workspace unchanged triggers
+    /// no reconcile, so the reconciler must then poll the Application.
     pub(crate) is_exposed: bool,
     /// The advice for the user, in whole sentences.
     pub(crate) advice: Option<String>,
 }
 
-/// The time from which a lookup of the Application can be reused.
+/// The earliest time at which a lookup of the Application may have been made and still be reused.
 ///
-/// One from before the Workspace was applied or deleted would not show that sync, so the Workspace would not poll.
+/// The lookup must be newer than the last sync or deletion of the Workspace. An older lookup would not show the sync
+/// that made that change, so the reconciler would treat the Application as idle.
 pub(super) fn oldest_lookup(metadata: &ObjectMeta, now: Timestamp) -> Timestamp {
     let deleted_at = metadata.deletion_timestamp.as_ref().map(|time| time.0);
     let changed_at = synced_at(metadata).max(deleted_at);
-    // These times are rounded down to a second.
+    // Kubernetes rounds these times down to a second, so the change may have happened up to a second later.
     let after_change = changed_at.and_then(|time| time.checked_add(SignedDuration::from_secs(1)).ok());
 
     (now - SHARED_FOR).max(after_change.unwrap_or(Timestamp::MIN))
@@ -67,7 +70,7 @@ pub(super) fn find(own: &Application, workspace: &ObjectKey, awaited: &Awaited) 
 
     SyncWait {
         is_active: own.is_syncing || own.cascades,
-        // The message about an approval already has a way out.
+        // A wait for approval needs no polling, because its status message already tells the user how to continue.
         is_exposed: !matches!(awaited, Awaited::Approval),
         advice: advice.as_deref().map(escape_line),
     }
@@ -136,7 +139,9 @@ fn delete_first(own: &Application, dependent: &ObjectKey) -> String {
     )
 }
 
-/// A sync without pruning does not wait for a deletion. Without `--async`, the command fails because objects remain to be pruned.
+/// The advice to sync without *pruning*, which is the deletion of objects whose manifests were removed. Such a sync
+/// does not wait for the Workspace's deletion. Without `--async`, the command would fail because objects remain to be
+/// pruned.
 fn sync_without_prune(name: &str) -> String {
     format!(
         "`argocd app terminate-op {name}`, then `argocd app sync {name} --async` without --prune. When the dependents are \

@@ -1,7 +1,8 @@
 //! The name and version of an object, which is all that a watch decodes.
 //!
-//! A list fails as a whole if one item fails to decode. Users control the spec and even `metadata.managedFields`, so watches skip
-//! both, and each object is decoded on its own when it is reconciled.
+//! A list fails as a whole if one item fails to decode. Users control the spec and even `metadata.managedFields`, so
+//! one malformed object could block the watch of all objects. Watches therefore skip both fields, and each object is
+//! decoded separately when it is reconciled.
 
 use std::{borrow::Cow, collections::BTreeMap, marker::PhantomData};
 

@@ -1,8 +1,9 @@
-//! Evaluates the rules for a new plan, and exports the plan if they require a check.
+//! Evaluates the policy rules for a new plan, and exports the plan if a rule requires a check.
 //!
 //! A rule's *check* is a container that examines the plan, and the *export* is the masked JSON plan that it receives.
 //!
-//! A MAC binds the results to the plan's digest and to the rules. If it does not match later, the reconciler plans again.
+//! A MAC binds the results to the plan's digest and to the rules. If the MAC later fails to verify, for example because
+//! a rule has changed, the reconciler plans again.
 
 use std::collections::BTreeMap;
 
@@ -30,9 +31,9 @@ pub(super) struct Evaluation {
 
 /// The checks that a plan requires, before their input is stored.
 struct PendingChecks {
-    /// The names of their rules.
+    /// The names of the rules that require a check.
     required: Vec<String>,
-    /// Their input, or a message that says why there is none.
+    /// The input of the checks, or the error message if the plan could not be exported.
     export: Result<Export, String>,
 }
 
@@ -118,7 +119,9 @@ impl Evaluation {
     }
 }
 
-/// Returns a warning for each check of a plan that has no export. Fails unless all of their rules only warn.
+/// Handles the `required` checks of a plan whose export could not be created or stored.
+///
+/// If all their rules have the effect `Warn`, it returns a warning for each check. Otherwise, the run fails.
 fn skip_checks(rules: &Rules, required: &[String], error: &str) -> Result<Vec<RuleResult>, RunError> {
     let skipped = rules.checks().filter(|(name, _)| required.contains(name));
     let warnings = skipped.map(|(name, rule)| {
@@ -132,7 +135,7 @@ fn skip_checks(rules: &Rules, required: &[String], error: &str) -> Result<Vec<Ru
             policy: name.split_once('/').map(|(policy, _)| policy.to_owned()),
             rule: rule.name.clone(),
             effect: rule.effect,
-            // An inconclusive result would need approval.
+            // A rule that only warns must not block the plan, but an inconclusive result would require approval.
             inconclusive: false,
             message,
         })

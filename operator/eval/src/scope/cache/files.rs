@@ -2,8 +2,9 @@
 //!
 //! A file that is used repeatedly is thus read, decoded or parsed a constant number of times.
 //!
-//! Files can change during a run. A result is reused only after its [`FileWatch`] has compared their metadata. A file that
-//! was written within the resolution of its timestamps is read again.
+//! Files can change during a run. Each result therefore has a [`FileWatch`], which records the metadata of the files
+//! that the call used. The result is reused only if that metadata is unchanged. A file that was written very recently
+//! is read again, because its timestamp is too coarse to show a second write.
 
 use std::{any::Any, collections::BTreeMap, sync::Arc};
 
@@ -13,7 +14,8 @@ use parking_lot::Mutex;
 
 use super::store::{Contents, Store};
 
-/// The number of equal calls from which their result is stored. A file that only one instance uses is thus not retained.
+/// A result is stored once the same call has been made this many times. A file that only one instance uses is thus not
+/// retained.
 const MIN_CALLS: u32 = 4;
 
 /// The approximate size of an entry, excluding its arguments and its watch.
@@ -57,11 +59,13 @@ pub(crate) struct FileResult {
     /// The unmarked value, or `None` if the call failed.
     pub(crate) value: Option<Value>,
     pub(crate) watch: Option<FileWatch>,
-    /// The usages for which the run has accepted this result as consistent.
+    /// The run checks that a result agrees with the earlier calls of the run and of its plan. This lists the usages for
+    /// which that check has passed, so that it is not repeated.
     pub(crate) accepted: Mutex<Vec<ReadUsage>>,
 }
 
-/// The circumstances of a read. See the fields of [`ashlar_funcs::FileCall`] that have the same names.
+/// The circumstances of a read. `is_early` means that the result is not needed yet, and is read only so that apply can
+/// detect a change. `is_sensitive` means that messages must omit the arguments. See [`ashlar_funcs::FileCall`].
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct ReadUsage {
     pub(crate) is_early: bool,
@@ -81,6 +85,7 @@ pub(crate) struct FileRead {
 /// The name of a computation on a text, and the marks that it depends on.
 pub(crate) type Derivation = (&'static str, Marks);
 
+/// The cached result of one [`Derivation`] on one text.
 struct Derived {
     derivation: Derivation,
     result: Box<dyn Any + Send>,
@@ -88,7 +93,7 @@ struct Derived {
 }
 
 impl FileCache {
-    /// Counts a call.
+    /// Counts a call, and returns what the cache then knows about it.
     pub(crate) fn look_up(&self, budget: Option<&Budget>, call: &Call) -> Slot {
         self.0.update(budget, |files| match files.calls.get_mut(call) {
             Some(slot) => {
@@ -132,8 +137,8 @@ impl FileCache {
         })
     }
 
-    /// Runs `compute`, but only once if `text` is a stored result. `overhead` gives the size of the result's parts
-    /// that are not values.
+    /// Returns the result of `compute`. If `text` is the stored result of a call, the computed result is cached too, so
+    /// `compute` runs only once. `overhead` returns the size in bytes of the computed result, without its `Value`s.
     pub(crate) fn derive<T: Any + Clone + Send, E>(
         &self,
         budget: Option<&Budget>,

@@ -91,7 +91,8 @@ fn outside_quotes(delimiter: char) -> impl FnMut(char) -> bool {
 fn decode(raw: &str) -> Result<String, (usize, &'static str)> {
     match raw.split_once('"') {
         None => Ok(raw.to_owned()),
-        // Masking the doubled quotes leaves the closing quote as the first one.
+        // A doubled quote is an escaped quote. After each pair is replaced with two other bytes, the first remaining
+        // quote is the closing one, and its offset is unchanged.
         Some(("", rest)) => match rest.replace("\"\"", "__").find('"') {
             Some(end) if end + 1 == rest.len() => Ok(rest[..end].replace("\"\"", "\"").replace("\r\n", "\n")),
             Some(end) => Err((

@@ -1,12 +1,15 @@
 //! The digest that identifies a plan for approval. Two plans with the same digest make the same changes.
 //!
-//! It covers the configuration, variables, providers, options, changes, steps, and the objects that apply evaluates.
-//! Values and private data enter as keyed hashes, so the digest reveals nothing about them without the key. It also
-//! covers the workspace's UID and the last plan whose apply began, so an approval can be used only once. It excludes
-//! the root source's revision, timestamps, serials, and objects that no planned change depends on.
+//! The digest covers the configuration, variables, providers, options, changes and steps. It also covers the stored
+//! objects that expressions refer to when apply evaluates them again. Values and private data enter as keyed hashes, so
+//! the digest reveals nothing about them without the key.
 //!
-//! The digest is the SHA-256 hash of a canonical JSON document. [`digest`] covers the whole objects that apply
-//! evaluates, and [`digest_v2`] only the values that it uses.
+//! The digest also covers the workspace's UID and the last plan whose apply began. Once an apply begins, later plans
+//! therefore get different digests, so an approval can be used only once. The digest excludes the root source's
+//! revision, timestamps, serials, and objects that no planned change depends on.
+//!
+//! The digest is the SHA-256 hash of a canonical JSON document, and has two versions. [`digest`] covers every attribute
+//! of the referenced objects. [`digest_v2`] covers only the values that apply uses.
 
 mod stream;
 
@@ -35,8 +38,9 @@ const SEMANTICS_VERSION: u32 = 1;
 pub struct Seed<'a> {
     /// An opaque text that binds the digest to a workspace, and to any other context that an approval must cover.
     ///
-    /// The CLI passes only the workspace's UID. The controller appends the hashes of the run's files, its
-    /// ServiceAccount, its bindings and a hash of the provider inputs.
+    /// The CLI passes only the workspace's UID. The controller appends the hashes of the run's files, the run's
+    /// ServiceAccount, its *bindings* (the names of its provider configurations, and its Job's image) and a hash of the
+    /// provider inputs.
     pub workspace_uid: &'a str,
     /// The digest of the last plan whose apply began.
     pub last_begun: Option<&'a str>,
@@ -54,8 +58,8 @@ pub fn digest(plan: &Plan, seed: Seed<'_>) -> String {
 
 /// Computes version 2 of the digest, which covers `evaluated` in the place of whole objects and function results.
 ///
-/// `evaluated` must be a keyed hash of every value that the apply uses again, which the caller can obtain through
-/// [`Hooks`](crate::Hooks). The seed must cover the files that functions can read.
+/// `evaluated` must be a keyed hash of every planned value that the apply evaluates again. The caller can obtain these
+/// values through [`Hooks`](crate::Hooks). The seed must cover the files that functions can read.
 pub fn digest_v2(plan: &Plan, seed: Seed<'_>, evaluated: &str) -> String {
     let mut document = canonical_document(plan, seed);
     document["version"] = 2.into();
@@ -292,15 +296,18 @@ pub(crate) fn used_resources(
     effect_dependencies(steps, changes, outputs, WholeModules::Follow)
 }
 
-/// Whether a search follows a reference to a whole module into that module.
+/// Whether `effect_dependencies` follows a reference to a whole module, such as `module.network`, into that module.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum WholeModules {
     Follow,
     Skip,
 }
 
-/// The transitive dependencies of provider configurations, resource changes, reads, ephemeral resources, actions and
-/// changed outputs, including dependencies that only order such steps.
+/// The resources on which the steps with an effect depend, directly or indirectly.
+///
+/// A step has an *effect* if it configures a provider, changes or reads an object, opens an ephemeral resource,
+/// evaluates or invokes an action, or changes a root output. A resource counts even if such a step only waits for it,
+/// as with `depends_on`.
 fn effect_dependencies(
     steps: &[Step],
     changes: &[Change],
@@ -323,7 +330,8 @@ fn effect_dependencies(
         }
         _ => false,
     };
-    // These steps produce no value, so the search stops at them.
+    // These steps produce no value, so the search does not follow a dependency on them. A reference to a whole module
+    // is a dependency on the module's `Close` step.
     let is_ordering_only = |op: &Op| match op {
         Op::Delete(_) | Op::Drop(_) | Op::Forget(_) | Op::Join(_) | Op::Release(_) => true,
         Op::Close(_) => whole_modules == WholeModules::Skip,
@@ -346,8 +354,8 @@ fn effect_dependencies(
                 continue;
             }
 
-            // A step depends on a single instance if it refers to it by key. Its whole resource counts, because the key
-            // can match in several module instances.
+            // A reference with a key, such as `a.b[0]`, depends on the step of that instance and not on the resource's
+            // `Settle` step. The whole resource still counts, because the key can match in several module instances.
             if let Op::Write(index) | Op::Read(index) | Op::Assert(index) = dependency.op
                 && let Some(change) = changes.get(index)
             {

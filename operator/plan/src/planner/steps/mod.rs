@@ -50,8 +50,10 @@ pub(crate) struct StepInputs<'a> {
     /// The invocations of actions, sorted.
     pub(crate) invocations: &'a [Invocation],
     pub(crate) mode: Mode,
-    /// The instances whose change is partly deferred. They get no step for their conditions if they are only moved, and
-    /// none for the destruction of their old object if they are replaced.
+    /// The instances whose change is partly deferred to a later plan. There are two cases:
+    ///
+    /// - The object is moved, but its change is deferred. It gets no step for its conditions.
+    /// - The replacement is created, but the destruction of the old object is deferred. That destruction gets no step.
     pub(crate) unfinished: &'a HashSet<ResourceInstance>,
 }
 
@@ -168,7 +170,8 @@ fn link_forgets(graph: &mut Graph<Op>, joins: &mut Joins, inputs: &StepInputs<'_
 
 /// Makes the data sources of `check` blocks wait until all managed resources are created or updated.
 fn link_checks(graph: &mut Graph<Op>, inputs: &StepInputs<'_>, change_ops: &[ChangeOp<'_>]) {
-    // `ReadBecauseCheckNested` does not identify these reads, because one with an unknown argument has another reason.
+    // Find these reads through the configuration. The change's reason is not reliable: a read with an unknown argument
+    // has a reason other than `ReadBecauseCheckNested`.
     let tree = inputs.graph_inputs.tree;
     let is_in_check = |change: &Change| {
         let config = tree.resource(&change.address.resource.config());
@@ -222,8 +225,8 @@ type InstanceSteps<'a> = HashMap<ConfigResource, BTreeMap<&'a InstanceKey, Vec<&
 /// Indexes the steps of instances by key. A reference with a key waits only for those steps, so it can proceed even if
 /// other instances fail.
 ///
-/// Data sources in child modules are omitted, and therefore awaited as a whole: some module instances may have read them
-/// during planning, and have no step.
+/// Data sources in child modules are omitted, so a reference waits for the whole data source. Some module instances may
+/// have read the data source during planning, and those instances have no step.
 fn instance_steps<'a>(inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_>]) -> InstanceSteps<'a> {
     let mut instance_steps = InstanceSteps::new();
     if inputs.mode != Mode::Normal {
@@ -244,8 +247,9 @@ fn instance_steps<'a>(inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_>]) -
     instance_steps
 }
 
-/// Copies the edges of the configuration graph to the steps. A reference with a key waits only for that instance's step
-/// or, if it has none, for the whole resource.
+/// Copies the edges of the configuration graph to the steps. A reference with a key waits only for that instance's
+/// step. If the instance has no step, the reference waits for the whole resource.
+///
 /// Behavior reference: Terraform `transform_reference.go`.
 fn link_configuration(
     graph: &mut Graph<Op>,
@@ -315,7 +319,8 @@ fn changes_before(graph: &Graph<Op>, settle: usize) -> Vec<usize> {
     graph.dependency_indexes(settle).filter(is_change).collect()
 }
 
-/// Makes the steps of a resource's instances wait for all `targets`, through a join if they are many and `joins` is given.
+/// Makes `changes`, the steps of a resource's instances, wait for all `targets`. If that would take many edges and
+/// `joins` is given, they wait for one *join* step instead, which waits for the targets.
 fn link_changes(graph: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usize], targets: &[usize]) {
     let mut direct = changes;
     if let Some(joins) = joins
@@ -323,8 +328,8 @@ fn link_changes(graph: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usi
         && changes.len() * targets.len() > MANY_EDGES
     {
         joins.join(graph, changes, targets);
-        // The digest covers the objects that a write or read waits for directly, and does not look through a join. One
-        // of these steps therefore keeps its direct edges.
+        // The plan's digest covers the objects that a write or read depends on, but the search for those objects stops
+        // at a join. One write or read therefore keeps its direct edges to the targets.
         let is_write_or_read = |step: &&usize| !matches!(graph.get(**step), Some(Op::Assert(_)));
         direct = changes
             .iter()

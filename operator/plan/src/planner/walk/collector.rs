@@ -35,12 +35,14 @@ pub(super) struct Collector<'w, 'a> {
     change_ranges: Vec<Range<usize>>,
     /// The new objects of replacements, as `replace_triggered_by` compares them.
     trigger_values: HashMap<ResourceInstance, Value>,
-    /// The resources that data sources must wait for, although they have no change.
+    /// The resources that have no change, but that data sources must still wait for. A read-only plan lists the
+    /// resources with missing objects here, because it does not plan to create them.
     pending: HashSet<AbsResource>,
     /// The resources with conditions or `replace_triggered_by`. Most have neither, and this set saves looking up their
     /// configuration.
     with_rules: HashSet<ConfigResource>,
-    /// The module instances in which an orphan has a change other than a no-op.
+    /// For each *orphan*, a resource that is in the state but no longer in the configuration: the module instances in
+    /// which it has a change other than a no-op.
     pending_orphans: HashMap<ConfigResource, Vec<ModuleInstance>>,
     /// The summaries of visited resources. Each is built on first use, because most resources never need one.
     summaries: HashMap<ConfigResource, Arc<ResourceSummary>>,
@@ -107,7 +109,8 @@ impl<'w, 'a> Collector<'w, 'a> {
             self.change_ranges[index] = range;
         }
 
-        // After an error, `reached` distinguishes a block that has no instances to check from one that was skipped.
+        // A block can lack check results because it has no instances, or because an error prevented its visit.
+        // `reached` lists the successful visits, so that the two cases can be distinguished.
         let succeeded = visit.result.is_ok();
         if succeeded && !self.is_managed_without_rules(node) && self.walk.may_have_conditions(node) {
             self.results.reached.insert(node.clone());
@@ -169,7 +172,8 @@ impl<'w, 'a> Collector<'w, 'a> {
         upstream
     }
 
-    /// Builds and caches the summary of a resource. Its visit must have been merged, or the cache would be stale.
+    /// Builds and caches the summary of a resource. The resource's own visit must already be merged, because a cached
+    /// summary is never updated.
     fn summarize(&mut self, resource: &ConfigResource) -> Arc<ResourceSummary> {
         let mut summary = ResourceSummary::default();
         if let Some(modules) = self.pending_orphans.get(resource) {

@@ -1,4 +1,6 @@
-//! Asks providers to plan the action instances that requests and triggers select.
+//! Asks providers to plan the instances of `action` blocks that a user requests or that an `action_trigger` selects.
+//!
+//! The *caller* of an action is the resource instance on whose behalf the action runs.
 
 use ashlar_addr::{ActionInstance, ConfigResource, ResourceInstance};
 use ashlar_config::{ActionTrigger, Tree};
@@ -117,7 +119,7 @@ pub(super) fn missing_instance(summary: &'static str, action: &ActionInstance, s
     Diag::error(summary, detail).at(span).into()
 }
 
-/// The error for an action that must be deferred although the change of its caller is not.
+/// The error for an action that must be deferred to a later plan, although the change that triggers it is not deferred.
 pub(super) fn deferral_error(action: &ActionInstance, instance: &ResourceInstance, span: Span) -> Diags {
     let detail = format!(
         "{action} must be deferred, but the resource that triggers it, {instance}, is not deferred. \

@@ -192,8 +192,9 @@ fn listed_value(listed: &ListedObject, schema: Option<&Schema>) -> Value {
     ])
 }
 
-/// Adds source ranges to a provider's diagnostics. As in Terraform, a diagnostic without an attribute path points at the
-/// `list` block instead of its `config` block. So does one that would otherwise have no range.
+/// Adds source ranges to a provider's diagnostics. As in Terraform, a diagnostic without an attribute path points at
+/// the `list` block instead of its `config` block. The error of a failed call is exempt from this rule. Any diagnostic
+/// that would otherwise have no range also points at the `list` block.
 fn locate_diags(
     provider_diags: Vec<ProviderDiag>,
     config: &ResourceConfig,

@@ -121,7 +121,8 @@ fn from_profile(
     let profile = profiles.get(name)?;
     let key = access_key(|name| profile.get(name).cloned()).map(CredentialSource::Key);
     let role = profile_role(profile);
-    // A source profile with a key ends the chain, even if it names a role.
+    // If `roles` has entries, another profile named this one as its `source_profile`. A key in such a profile ends the
+    // chain, even if the profile also names a role.
     let is_source_profile = !roles.is_empty();
     let key = match key {
         Some(key) if role.is_none() || is_source_profile => return Ok(key),
@@ -132,7 +133,7 @@ fn from_profile(
     let uses_variables = profile
         .get("credential_source")
         .is_some_and(|source| source == "Environment");
-    // `credential_source = Environment` is the only supported use of these settings.
+    // `credential_source` is listed in `UNSUPPORTED`, but its value `Environment` is supported.
     let is_used = |setting: &&str| {
         profile.contains_key(*setting) && !(uses_variables && *setting == "credential_source")
     };
@@ -179,7 +180,8 @@ fn web_identity(
     Ok(CredentialSource::WebIdentity(role.into(), SecretString(token)))
 }
 
-/// Completes `assume_role_with_web_identity` from variables, as OpenTofu does. A token takes precedence over a file.
+/// Takes the arguments that `assume_role_with_web_identity` omits from environment variables, as OpenTofu does. A token
+/// value, from an argument or a variable, takes precedence over a token file.
 fn complete_web_identity(
     mut role: AssumeRole,
     token: Option<WebIdentityToken>,

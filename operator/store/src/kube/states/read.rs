@@ -30,7 +30,8 @@ pub async fn owner_of(client: &Client, slot: &Slot) -> Result<Option<StateOwner>
     Ok(metadata.and_then(|metadata| serde_json::from_str(metadata.annotations?.get(OWNER)?).ok()))
 }
 
-/// Reads the text that `KubeStore::replica_record` would return, without locking.
+/// Reads the *replica record*, which describes the external copies of the state. Unlike `KubeStore::replica_record`,
+/// this takes no lock.
 pub async fn peek_replica_record(client: &Client, slot: &Slot) -> Result<Option<String>, Diags> {
     let Some(metadata) = state_metadata(client, slot).await.or_diags(READ_FAILED)? else {
         return Ok(None);
@@ -57,7 +58,7 @@ pub async fn pull(client: &Client, slot: &Slot) -> Result<PulledState, Diags> {
     PulledState::new(recovered, stored)
 }
 
-/// Also returns the state file as it is stored.
+/// Reads the state and applies its journal. Also returns the state file as it is stored, if there is one.
 async fn read_unlocked(client: &Client, slot: &Slot) -> Result<(Recovered, Option<Vec<u8>>), Diags> {
     let api = slot.secrets(client);
     let name = slot.journal();
@@ -71,8 +72,9 @@ async fn read_unlocked(client: &Client, slot: &Slot) -> Result<(Recovered, Optio
             return result;
         }
 
-        // Retry if a concurrent writer changed the journal, which might then not match the state. Also retry after an
-        // error, because the writer may have deleted chunks during the read.
+        // Retry if a concurrent writer changed the journal, because the journal and the state might then not match.
+        // Also retry after an error: a large state is split into *chunks*, which the writer may have deleted during the
+        // read.
         let current = get_metadata(&api, &name).await.or_diags(READ_FAILED)?;
         let version = current.and_then(|metadata| metadata.resource_version);
         if result.is_ok() && version == journal.metadata.resource_version {

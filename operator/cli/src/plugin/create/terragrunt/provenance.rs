@@ -1,5 +1,9 @@
-//! Where a value comes from. An [`Origin`] is a source outside the committed files, such as an environment variable. A value
-//! can be printed only if it has no origins.
+//! Where a value of a Terragrunt configuration comes from. An [`Origin`] is a source outside the committed files, such
+//! as an environment variable. A value without origins is *public*, and can be printed in the generated Workspace. Any
+//! other value is *withheld*, because it may be a secret.
+//!
+//! The *trace* is the analysis that follows each expression to its origins. The *unit* is the Terragrunt directory that
+//! is being converted.
 //!
 //! A [`Provenance`] describes a value without computing it. Its [`Shape`] retains enough structure to trace each attribute
 //! separately, so that one secret does not cause a whole object to be withheld.
@@ -16,7 +20,7 @@ pub(super) enum Origin {
     Environment,
     Sops,
     Command,
-    /// A command that runs a tracked file.
+    /// A command that runs a script that Git tracks.
     Script,
     PrivateFile,
     /// The result of the function `sensitive`.
@@ -68,8 +72,9 @@ pub(super) enum Shape {
     #[default]
     Opaque,
     Object(Rc<Object>),
-    /// A reference to a dependency. `steps` follow the word `dependency`, as in `["vpc", "outputs", "id"]`. `is_of_unit` is
-    /// false in a file that is only read and not merged, because its `dependency` blocks are not the unit's.
+    /// A reference to a `dependency` block. `steps` follow the word `dependency`, as in `["vpc", "outputs", "id"]`.
+    /// `is_of_unit` says whether the block belongs to the unit. It is false for a block in a file that the unit reads,
+    /// but does not merge into its own configuration.
     Dependency {
         is_of_unit: bool,
         steps: Vec<String>,
@@ -85,7 +90,8 @@ pub(super) enum Shape {
 #[derive(Clone, Default)]
 pub(super) struct Object {
     pub(super) attributes: BTreeMap<String, Provenance>,
-    /// The origins of any other attributes. `None` means that there are none.
+    /// The origins of any attributes that `attributes` does not list. `None` means that the object has no other
+    /// attributes.
     pub(super) rest: Option<Origins>,
 }
 
@@ -111,7 +117,7 @@ impl Provenance {
         Self::of([Origin::Unknown])
     }
 
-    /// A value that can contain any part of these.
+    /// The provenance of a value that is computed from `values`. It has all their origins, and no known structure.
     pub(super) fn derived<'a>(values: impl IntoIterator<Item = &'a Self>) -> Self {
         Self::of(values.into_iter().flat_map(|value| value.origins.iter().copied()))
     }
@@ -126,7 +132,7 @@ impl Provenance {
         Self::object(BTreeMap::new(), None)
     }
 
-    /// An object with one attribute.
+    /// An object whose only attribute, `name`, is this value.
     pub(super) fn under(self, name: &str) -> Self {
         Self::object([(name.to_owned(), self)].into(), None)
     }
@@ -146,8 +152,9 @@ impl Provenance {
         self.origins.is_empty()
     }
 
-    /// Whether the value may decide between things in the repository, such as the results of a condition. That is allowed if
-    /// it depends on nothing but environment variables, as the name of an environment often does.
+    /// Whether the value may be used to choose between alternatives in the repository, such as the two results of a
+    /// conditional expression. It may if it has no origins other than environment variables. For example, a variable
+    /// often selects `staging` or `production`.
     pub(super) fn may_select(&self) -> bool {
         self.origins.iter().all(|origin| *origin == Origin::Environment)
     }
@@ -209,7 +216,8 @@ impl Provenance {
         self.find(name).unwrap_or_else(Self::empty)
     }
 
-    /// The provenance of a value that Terragrunt has rendered. It is unknown if the analysis did not expect that value.
+    /// The provenance of the value at `path` in the output of `terragrunt render`. If the trace found no value at that
+    /// path, the origin is unknown.
     pub(super) fn of_rendered(&self, path: &[&str]) -> Self {
         let found = path.iter().try_fold(self.clone(), |value, name| value.find(name));
         found.unwrap_or_else(Self::unknown)

@@ -3,8 +3,8 @@
 //! | Module | Purpose |
 //! |---|---|
 //! | `changes` | Lists all changes as actions and addresses, for the gate |
-//! | `moves` | Lists the moves, so that holds and known drift can follow an object to its new address |
-//! | `unmatched` | Warns about names that match nothing |
+//! | `moves` | Lists the moves, so that records about an object, such as its drift, can follow it to its new address |
+//! | `unmatched` | Warns about names in the spec and in policy rules that match nothing in the configuration |
 
 pub(super) mod changes;
 pub(super) mod moves;
@@ -28,11 +28,11 @@ use ashlar_plan::{
 };
 use ashlar_store::Recovered;
 
-/// The version that a sidecar reports if its version is not known.
+/// The version of a provider that runs as a sidecar container, if its real version is not known.
 pub(super) const UNKNOWN_VERSION: &str = "0.0.0";
-/// The length of each list of changes in the status.
+/// The maximum length of each list of changes in the status.
 pub(super) const MAX_CHANGES: usize = 50;
-/// The number of attributes that the status lists for one change.
+/// The maximum number of attributes that the status lists for one change.
 pub(super) const MAX_PATHS: usize = 8;
 const MAX_NAME_CHARS: usize = 250;
 const MAX_ADDRESSES_IN_WARNING: usize = 10;
@@ -94,12 +94,14 @@ pub(super) fn plan_status(
         warnings: Vec::new(),
         basis: plan_basis(&params.inputs_digest, stored),
         partial: !plan.options.selection.is_whole(),
-        // `invokes` and `replaced` keep the spelling of the spec, because later plans compare them with the spec.
+        // `invokes` and `replaced` copy the addresses exactly as the spec writes them, because later plans compare them
+        // with the spec.
         invokes: if plan.options.invoke.is_empty() {
             Vec::new()
         } else {
             settings.invoke.clone()
         },
+        // The entries of `spec.plan.replace` that an earlier apply has consumed, or that this plan would consume.
         replaced: settings
             .replace
             .iter()
@@ -123,6 +125,7 @@ fn change_status(change: RedactedChange) -> ChangeStatus {
 
 /// Sets the cause of each listed change. For a refresh-only plan, the listed changes are the drift itself.
 pub(super) fn add_causes(status: &mut PlanStatus, plan: &Plan, causes: &BTreeMap<String, ChangeCause>) {
+    // Except in a refresh-only plan, `status.changes` lists the visible changes in this same order.
     let mut planned = plan.changes.iter().filter(|change| is_visible(change));
     for change in &mut status.changes {
         change.cause = match (plan.options.mode, &*change.action) {
@@ -172,7 +175,8 @@ pub(super) fn plan_warnings(plan: &Plan) -> Vec<Diag> {
     warnings
 }
 
-/// Names the missing objects, except those of local providers, which have no account.
+/// Warns about objects that are in the state, but that their providers did not find. The warning advises checking the
+/// cloud account, so providers without an account, such as `local` and `tls`, are excluded.
 fn missing_objects(plan: &Plan) -> Option<Diag> {
     let mut missing = plan.vanished();
     missing.retain(|(address, _)| {
