@@ -1,6 +1,8 @@
 //! Decides what the status of a check's Job and Pod means. Pure.
 //!
-//! Only the exit code of a tool that ended by itself is conclusive. No message quotes anything that the tool wrote.
+//! The *tool* is the program that a PlanPolicy rule runs to examine a plan. Its exit code is conclusive only if it
+//! ended by itself, and not because of an eviction or a timeout, for example. No message quotes anything that the tool
+//! wrote.
 
 use ashlar_api::Check;
 use ashlar_controller_runs::executor::job::diagnosis::{self, PodCreation, quote};
@@ -20,8 +22,9 @@ const SLOW_START: &str = "If Pods need longer to start, raise check.timeout";
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum CheckVerdict {
     Passed,
+    /// The tool's exit code says that the rule matches the plan.
     Matched,
-    /// Holds the cause.
+    /// The check produced no result. Holds the cause.
     Inconclusive(String),
 }
 
@@ -56,7 +59,7 @@ fn is_finished(job: &Job) -> bool {
     })
 }
 
-/// Whether the tool has a log.
+/// Whether the tool's container has started, so that it has a log.
 pub(crate) fn has_started(pod: &Pod) -> bool {
     let state = pod
         .status
@@ -162,8 +165,8 @@ fn container_problem(state: &ContainerState, remedy: &str) -> Option<String> {
         );
     }
 
-    // A failed image pull ends the attempt immediately. The next attempt pulls again, so waiting for the kubelet's
-    // backoff would only occupy a slot.
+    // A failed image pull makes this Job's verdict inconclusive immediately. The next attempt is a new Job that pulls
+    // again, so waiting for the kubelet's backoff would only delay other checks.
     let cause = diagnosis::start_error(state).or_else(|| pull_error(state))?;
     Some(format!("its container did not start ({cause}). {remedy}"))
 }
@@ -177,11 +180,12 @@ fn finished_at(end: &ContainerStateTerminated) -> Option<Timestamp> {
     end.finished_at.as_ref().map(|time| time.0)
 }
 
+/// The problem if the init container, which downloads the plan from the operator, has failed.
 fn fetch_problem(check: &Check, job: &Job, state: &ContainerState, now: Timestamp) -> Option<String> {
     let end = state.terminated.as_ref().filter(|end| end.exit_code != 0)?;
     let cause = quote(Some(format!("exit code {}", end.exit_code)), end.message.clone());
 
-    // The ticket expires at the deadline, so a Pod that starts too slowly fails here.
+    // The ticket that authorizes the download expires at the deadline, so a Pod that starts too slowly fails here.
     if finished_at(end).unwrap_or(now) >= deadline(job, check) {
         return Some(format!(
             "its check timed out after {:#}, before its Pod had fetched the plan ({cause}). {SLOW_START}",

@@ -77,7 +77,8 @@ fn reasons(events: &[Notification]) -> String {
     )
 }
 
-/// One row for each combination of reason and counts. Destructions come first, then smaller groups.
+/// One row for each combination of reason and change counts, with the names of the Workspaces that share it. Rows that
+/// destroy more objects come first. Among equals, rows with fewer events come first.
 fn rows(events: &[Notification]) -> Vec<String> {
     let mut groups = group(events, row_label);
     groups.sort_by_key(|(_, events)| {
@@ -148,7 +149,7 @@ fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// The items that fit, and the number of the others.
+/// Joins the items that fit into `MAX_LIST_BYTES`, and counts the rest, as in "a, b and 3 more".
 fn list(items: impl ExactSizeIterator<Item = impl AsRef<str>>) -> String {
     let count = items.len();
     let mut text = String::new();

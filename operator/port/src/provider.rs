@@ -1,7 +1,7 @@
 //! The provider interface, independent of protocol version and transport.
 //!
-//! Values have no marks in either direction. An implementation reports a crash, a timeout or a malformed response as an
-//! error that names the provider. The engine validates the content of well-formed responses.
+//! Values carry no marks, such as *sensitive*, in either direction. An implementation reports a crash, a timeout or a
+//! malformed response as an error that names the provider. The engine validates the content of well-formed responses.
 
 use std::sync::Arc;
 
@@ -20,8 +20,8 @@ pub trait Provider: Send + Sync {
     /// Returns the provider's schema, which is requested from the plugin at most once.
     async fn schema(&self) -> Result<Arc<ProviderSchema>, Diags>;
 
-    /// Whether the provider's changes can affect anything outside this process. If not, an apply writes no intents for
-    /// them and does not wait for their outcomes to become durable.
+    /// Whether the provider's changes can affect anything outside this process. If not, an apply does not announce
+    /// those changes in the journal, and does not wait for their outcomes to become durable.
     fn has_effects(&self) -> bool {
         true
     }
@@ -150,7 +150,8 @@ pub trait Providers: Send + Sync {
     /// Returns an unconfigured provider for use by one provider configuration.
     async fn start(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags>;
 
-    /// Like [`Self::start`], for a provider that will be configured with `config`. Its environment can depend on that.
+    /// Like [`Self::start`], for a provider that will be configured with `config`. The environment of the process can
+    /// depend on `config`.
     async fn start_for(
         &self,
         provider: &ashlar_addr::Provider,
@@ -164,8 +165,8 @@ pub trait Providers: Send + Sync {
         self.start(provider).await
     }
 
-    /// Returns an idle provider that an earlier run configured identically, and the diagnostics from that call. Always
-    /// returns `None` if processes are not reused.
+    /// Returns an idle provider that an earlier run configured identically, and the diagnostics that configuring it
+    /// produced. Always returns `None` if processes are not reused.
     async fn configured(
         &self,
         _provider: &ashlar_addr::Provider,

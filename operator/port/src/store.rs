@@ -4,7 +4,8 @@
 //! is written afterwards with the new object. After a crash, the state is the last saved state plus the later outcomes.
 //! An intent without an outcome is an *uncertain change* until a refresh or a user resolves it.
 //!
-//! A save is atomic, and a journal is replayed only over the state that it names. If saving fails, no further change starts.
+//! A save is atomic. A journal identifies the saved state that it continues, and is never replayed over another one. If
+//! saving fails, no further change starts.
 
 use std::fmt;
 
@@ -73,12 +74,13 @@ pub enum Record {
     Intent(Intent),
     /// Written after a provider call.
     Outcome(Outcome),
-    /// Written when an object is deposed or restored, before any call that depends on that. It involves no provider.
+    /// Written when an object is deposed or restored, which needs no provider call. It precedes any call that depends
+    /// on the move.
     Moved(DeposedKeyChange),
 }
 
-/// Encodes a state as version 4 JSON, and passes the consecutive pieces of that file to its argument. After an error, the
-/// pieces must be discarded.
+/// A function that encodes a state as version 4 JSON. It calls the given callback with each consecutive piece of that
+/// file. After an error, the pieces must be discarded.
 pub type StateEncoder = Box<dyn FnOnce(&mut dyn FnMut(&[u8])) -> Result<(), Diags> + Send>;
 
 /// Durable storage for one run. Only the holder of the state lock may use it.
@@ -93,8 +95,9 @@ pub trait RunStore: Send + Sync {
     /// Saves the whole state, as version 4 JSON. It must be durable when this returns `Ok`. May be retried after an
     /// error.
     ///
-    /// The state contains the first `covered` records of this run's journal, so the store may drop them, except for
-    /// intents without an outcome. A remote store retries for minutes, for as long as it may still hold the lock.
+    /// The state already includes the effects of the first `covered` records of this run's journal. The store may drop
+    /// those records, except for intents without an outcome. A remote store can retry for minutes: it continues for as
+    /// long as the run may still hold the lock.
     async fn save(&self, state: Vec<u8>, covered: usize) -> Result<(), Diags>;
 
     /// Like [`Self::save`]. A store can override this to save a large state without holding its file in memory.

@@ -16,9 +16,9 @@ use crate::{
 pub struct PreviewSettings {
     /// Repository whose pull requests are previewed.
     pub repository_ref: RepositoryRef,
-    /// ServiceAccount for previews. It reads the Secrets and ConfigMaps of variables, and identifies providers. With this
-    /// field or `configRefs`, previews get none of the Workspace's `credentialFiles`, provider configurations and
-    /// ServiceAccount, and only the `TF_VAR_` entries of its `env`.
+    /// ServiceAccount for previews. It reads the Secrets and ConfigMaps of variables, and is the identity of providers.
+    /// If this field or `configRefs` is set, previews do not get the Workspace's `credentialFiles`, provider
+    /// configurations or ServiceAccount. From its `env`, they get only the `TF_VAR_` entries.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]
@@ -29,8 +29,9 @@ pub struct PreviewSettings {
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Atomic)]
     pub config_refs: Vec<ProviderConfigRef>,
-    /// Values that replace those of `spec.variables` in previews, for variables that hold credentials. Unless such a variable
-    /// is ephemeral, the plan after the merge has another digest.
+    /// Values that replace those of `spec.variables` in previews, for variables that hold credentials. Unless such a
+    /// variable is ephemeral, the plan after the merge has a different digest, so an approval of the preview does not
+    /// count for it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]

@@ -63,7 +63,7 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
     let scope = values.root().scope();
     let status = run_session(printer, |text| {
         evaluation.reset_budget();
-        // A copy prevents the inputs of a long session from accumulating.
+        // Each entry is added to a copy of the sources, so that entries do not accumulate during a long session.
         let mut sources = sources.clone();
         let file = sources.add("<console-input>", text);
         let (expr, mut diags) = parse_expression(&sources, file);
@@ -95,7 +95,8 @@ fn run_session(printer: &Printer, evaluate: impl Fn(&str) -> Option<String>) -> 
             "exit" => return Ok(ExitCode::SUCCESS),
             "help" => Some(HELP.to_owned()),
             "" => Some(String::new()),
-            // Trimming removes the newline that the closing delimiter of a heredoc needs, so such an entry is not trimmed.
+            // The closing delimiter of a heredoc needs the newline after it. If trimming would make a complete entry
+            // unfinished, the entry is evaluated untrimmed.
             text if is_unfinished(text) && !is_unfinished(&entry) => evaluate(&entry),
             text => evaluate(text),
         };

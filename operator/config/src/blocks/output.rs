@@ -23,6 +23,7 @@ pub(crate) const OUTPUT: Shape = Shape {
     blocks: &[("postcondition", &[]), ("precondition", &[])],
 };
 
+/// Like `OUTPUT`, but without the `type` argument, which OpenTofu does not have.
 pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     required: OUTPUT.required,
     optional: &[

@@ -3,7 +3,7 @@
 //! The caller's [`ModuleResolver`] fetches the modules.
 //!
 //! - `options`, `resolver`: the settings and result of loading, and the trait that supplies child modules
-//! - `early`: evaluates the values that loading needs, such as the `source` of a module call
+//! - `early`: *early evaluation*, which computes the values that loading needs, such as the `source` of a module call
 //! - `core_version`: checks `required_version`
 //! - `backend`: evaluates the root module's `backend` or `cloud` block, for callers that need its settings
 //!
@@ -145,7 +145,8 @@ pub fn load_with(
     }
 }
 
-/// The dynamic arguments of a module's `required_providers`, each with the module's address.
+/// The *dynamic* arguments of a module's `required_providers`, each with the module's address. A `source` or `version`
+/// is dynamic if it needs early evaluation.
 fn expressions(path: &ModuleAddr, dynamic: DynamicRequirements) -> impl Iterator<Item = (ModuleAddr, Expr)> {
     let arguments = dynamic
         .into_values()
@@ -171,7 +172,7 @@ fn root_constants(
         let (input, mut errors) = input.parse(variable, sources);
         let (value, conversion_errors) = variable.value(Some(&input));
         errors.extend(conversion_errors);
-        // `resolve_variables` reports the warnings.
+        // Warnings are dropped here, because `resolve_variables` reports them later.
         if errors.has_errors() {
             diags.extend(errors);
         } else {
@@ -181,7 +182,8 @@ fn root_constants(
     constants
 }
 
-/// The variables that early evaluation can use. OpenTofu allows any variable without `const = false`.
+/// The variables that early evaluation can use. Terraform requires `const = true`. OpenTofu allows any variable without
+/// `const = false`.
 fn early_variables(module: &Module) -> impl Iterator<Item = (&Arc<str>, &Variable)> {
     module.variables.iter().filter(|(_, variable)| {
         variable.constant || (module.dialect == Dialect::OpenTofu && !variable.never_constant)
@@ -298,8 +300,9 @@ impl TreeLoader<'_> {
         for (name, call) in &caller.module.calls {
             let path = path.child(name.clone());
             let Some(expr) = &call.source else { continue };
-            // Errors in locals are reported once, after the loop. OpenTofu still loads the module, because the failed
-            // local may affect only a variable that loading does not need.
+            // `prepare` evaluates the locals that the call needs. Their errors are reported once, after the loop.
+            // Terraform then skips the module. OpenTofu still loads it, because the failed local may affect only a
+            // variable that loading does not need.
             if early.prepare(call).is_err() && caller.module.dialect == Dialect::Terraform {
                 continue;
             }

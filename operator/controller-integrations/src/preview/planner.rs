@@ -57,6 +57,7 @@ pub(crate) struct Planner {
     pub(crate) output_states: OutputStates,
     pub(crate) workspace: Arc<Workspace>,
     pub(crate) change: ProposedChange,
+    /// The parameters of the preview to start.
     pub(crate) preview: DuePreview,
 }
 
@@ -78,7 +79,8 @@ impl Planner {
         !self.change.is_untrusted || self.preview.has_permission
     }
 
-    /// Reads the objects that the Workspace references, with the planned outputs of its upstream Workspaces.
+    /// Reads the objects that the Workspace references. If the same change also alters the outputs of an *upstream*
+    /// Workspace, which is a dependency of this one, the planned values of those outputs are used.
     pub(crate) async fn read_proposal(&self) -> Result<Proposal<'_>, Problem> {
         let states = self.output_states.clone();
         Proposal::read(
@@ -90,7 +92,8 @@ impl Planner {
         .await
     }
 
-    /// Selects the Workspace's files in `tree`. A change that is not allowed cannot make the operator download another module.
+    /// Selects the Workspace's files in `tree`. If the change's code may not run, only modules that are already pinned
+    /// are loaded, so that an untrusted author cannot make the operator download another one.
     pub(crate) async fn load(
         &self,
         proposal: &Proposal<'_>,
@@ -105,7 +108,8 @@ impl Planner {
         proposed::load(fetcher, tree, &request, workspace, proposal.timeout()).await
     }
 
-    /// Waits for a slot, and builds the request that plans `files`, which were loaded from `tree`.
+    /// Waits for a slot in the executor, and builds the request that plans `files`, which were loaded from `tree`.
+    /// `origin` describes where the files come from, and is completed here for the preview's result.
     pub(crate) async fn admit(
         &self,
         proposal: &Proposal<'_>,

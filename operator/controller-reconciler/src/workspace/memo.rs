@@ -1,6 +1,10 @@
 //! Scheduling facts that are held in memory, because writing them to the status would change it constantly.
 //!
-//! A *memo* has those of one Workspace. It is lost at a restart, so each field starts with the value that assumes the least.
+//! A *memo* holds these facts for one Workspace. It is lost at a restart, so each field starts with the value that
+//! assumes the least.
+//!
+//! Several fields concern the *recheck* of the source. A commit can be reverted while its plan waits, so the source may
+//! have to be fetched again before the apply.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -26,27 +30,29 @@ use crate::cluster::gitops::tracker::{Tracker, trackers};
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
 pub(super) const FIRST_RETRY: Duration = Duration::from_secs(2);
-/// An early retry follows after this fraction of the time for which the Workspace has been blocked.
+/// The time for which a Workspace has been blocked is divided by this to give its retry delay. See `early_retry`.
 const EARLY_RETRY_DIVISOR: u32 = 8;
 /// How long reviews on the Git host do not count after the host has failed to confirm them.
 const REVIEW_RETRY: Duration = Duration::from_secs(60);
 /// The delay after a failed attempt to store the holds.
 const STORE_RETRY: Duration = Duration::from_secs(30);
-/// The source is checked again if a plan and its apply together take longer than this to reach the confirmation.
+/// A recheck becomes due if more than this time passes between `unchecked_since` and the confirmation of the apply.
 const MAX_UNCHECKED: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 pub(super) struct Memo {
     /// When this process first saw the Workspace.
     first_seen: Timestamp,
+    /// Schedules the *lookups*, which ask the source's server which revision a branch or tag names.
     pub(super) lookups: Lookups,
     /// Which branches of dependencies are the Workspace's own branch under another name, according to the last fetch.
     /// After a restart, a Workspace that needs to know fetches again.
     pub(super) branches: ComparedBranches,
-    /// Whether the source must be checked for a revert before an apply. It starts as due, because the Workspace has
-    /// also waited while no process reconciled it.
+    /// The progress of the recheck. It starts as due, because a commit may have been reverted while no process
+    /// reconciled the Workspace.
     pub(super) recheck: Recheck,
-    /// When the current change began: with the last fetch, or else with its first run. `None` while the Workspace is up to date.
+    /// Since when a revert could have gone unnoticed: the end of the last fetch, or else the time at which the first
+    /// plan or apply was queued. `None` while the Workspace is up to date.
     unchecked_since: Option<Instant>,
     /// Whether the check of the source was slow when an apply was last confirmed.
     pub(super) is_source_slow: bool,
@@ -58,11 +64,13 @@ pub(super) struct Memo {
     pub(super) store_holds_at: Option<Timestamp>,
     /// Until when reviews on the Git host do not count, because the host did not confirm them.
     pub(super) unconfirmed_reviews: Option<Timestamp>,
-    /// While checks lack the exported plan: how many plans have not restored it, and when to plan again.
+    /// Set while the *export* is missing, which is the JSON form of the plan that checks read. Planning again normally
+    /// restores it. Holds the number of plans that have failed to do so, and the time of the next plan.
     pub(super) missing_export: Option<(i32, Timestamp)>,
     /// The Applications, Kustomizations and Helm releases that last tracked the Workspace before its deletion.
     pub(super) trackers: Vec<Tracker>,
-    /// The last marker of a suspension that could not be written immediately, and when it was first computed.
+    /// The marker that waits to be written, and when it was first computed. A *marker* is the annotation in which a
+    /// suspension lists the GitOps syncs that the operator has seen. `suspension` explains the wait.
     pending_marker: Option<(String, tokio::time::Instant)>,
     /// Since when every reconcile has failed to read an input or to write the outputs.
     blocked_since: Option<Timestamp>,
@@ -118,8 +126,9 @@ impl Memo {
             self.branches.clone_from(branches);
         }
 
-        // A successful fetch counts as the check for a revert, with two exceptions. A shared lookup can be from before
-        // the end of the wait, and the result of a Job can be from before this process started.
+        // A successful fetch counts as the recheck, with two exceptions in which its revision may be outdated:
+        // - The fetch was allowed to reuse another Workspace's lookup, which can be older than the fetch.
+        // - The fetch was requested before this process saw the Workspace, as a Job can be after a restart.
         let is_from_this_process = run.id.requested_at >= self.first_seen;
         if outcome.is_ok() && self.lookups.was_shared {
             self.recheck = Recheck::Due;
@@ -184,7 +193,9 @@ impl Memos {
         is_new
     }
 
-    /// The retry delay while `is_blocked` is true. It starts short, because no watch reports a corrected permission.
+    /// The retry delay of a *blocked* Workspace, which cannot read an input or write its outputs. Returns `None` unless
+    /// `is_blocked` is true. The delay starts short, because no watch reports a corrected permission. It grows with the
+    /// time for which the Workspace has been blocked.
     pub(super) fn early_retry(&self, uid: &str, is_blocked: bool, now: Timestamp) -> Option<Duration> {
         let mut memos = self.0.lock();
         let memo = memos.get_mut(uid)?;
@@ -207,7 +218,8 @@ impl Memos {
         }
     }
 
-    /// Notes that the result of the last fetch is not used, so whatever needed that fetch still does.
+    /// Notes that the result of the last fetch was discarded. The events that caused that fetch still need one, and a
+    /// recheck is due.
     pub(super) fn discard_fetch(&self, uid: &str) {
         self.with(uid, |memo| {
             memo.lookups.discard();
@@ -222,8 +234,10 @@ impl Memos {
         }
     }
 
-    /// Makes the check of the source due if an apply that leaves the queue has waited too long. `recheck_after` does
-    /// not notice that wait, because the decision during it is only to watch the run.
+    /// Makes the recheck due if more than `MAX_UNCHECKED` has passed when an apply leaves the queue.
+    ///
+    /// `recheck_after` handles other waits, but misses the time in the queue. During that time, the decision is
+    /// `Watch`, which does not count as a wait.
     pub(super) fn expire_source_check(&self, uid: &str) {
         let mut memos = self.0.lock();
         let Some(memo) = memos.get_mut(uid) else { return };
@@ -236,7 +250,8 @@ impl Memos {
         }
     }
 
-    /// Returns since when this marker has waited to be written. The time is the system's, like that of the API server.
+    /// Returns the time at which `marker` began to wait. It comes from the real clock instead of `ashlar_clock`, which
+    /// tests can advance, because the wait concerns the API server's timestamps.
     pub(super) fn note_pending_marker(&self, workspace: &Workspace, marker: &str) -> tokio::time::Instant {
         let mut memos = self.0.lock();
         let entry = memos.entry(workspace.uid().unwrap_or_default());

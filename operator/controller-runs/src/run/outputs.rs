@@ -9,6 +9,8 @@ const MAX_VALUE_BYTES: usize = 1000;
 const MAX_TOTAL_VALUE_BYTES: usize = 8000;
 const MAX_OUTPUTS: usize = 200;
 
+/// `withheld` has the outputs that contain a secret although they are not declared sensitive. Their values are omitted
+/// too, and so is any value that exceeds a size limit.
 pub(super) fn status_outputs(state: &State, withheld: &Withheld) -> Vec<OutputStatus> {
     let mut budget = MAX_TOTAL_VALUE_BYTES;
     let outputs = state.outputs.iter().take(MAX_OUTPUTS).map(|(name, output)| {
@@ -19,7 +21,8 @@ pub(super) fn status_outputs(state: &State, withheld: &Withheld) -> Vec<OutputSt
         budget -= value.as_ref().map_or(0, String::len);
 
         let mut ty = output.value.ty().to_string();
-        // The attribute names of an object can be the keys of a secret.
+        // Reduce the type to its outermost keyword, such as `object`, if it is too long or could reveal a secret. The
+        // attribute names in the type of a hidden object can be the keys of a secret.
         if ty.len() > MAX_VALUE_BYTES || (is_hidden && ty.contains("object")) {
             ty.truncate(ty.find('(').unwrap_or(ty.len()));
         }

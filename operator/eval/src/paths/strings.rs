@@ -5,7 +5,8 @@
 //! track positions: `sort` returns its argument, and `element` returns all elements. A pure function on strings is
 //! really called, once for each combination.
 //!
-//! A *placeholder* is a character that marks a missing part of a string: see `values`.
+//! A *placeholder* is a character that stands for a part of a string that the analysis does not have. `UNKNOWN` stands
+//! for any unknown text, and `TOP_NAME` for the absolute path of the source.
 
 use ashlar_funcs::{Builtin, FunctionContext, Purity};
 use ashlar_value::{Data, Value};
@@ -80,7 +81,8 @@ fn join(context: &Context<'_>, parts: &[Text]) -> Option<Text> {
     })
 }
 
-/// Replaces the complete lines of a text with unknown text. Those that can contain a path are added to `lines`.
+/// Replaces all lines of a text except the last with unknown text. A replaced line is added to `lines` if it can
+/// contain a path that leaves its directory, such as one with `..`.
 ///
 /// Only the last line can still be extended by the next part of the template. Variants that differ only in earlier
 /// lines therefore become equal, which shrinks the set.
@@ -133,7 +135,8 @@ pub(super) fn combinations(context: &Context<'_>, operands: &[Values]) -> Vec<Ve
     if context.is_exhausted() { Vec::new() } else { all }
 }
 
-/// Calls the function itself. Most string functions pass the placeholder for unknown text through.
+/// Calls the real function for each combination of arguments. An argument can contain the placeholder for unknown text,
+/// which most string functions copy to their result.
 fn evaluate(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values {
     if !args.iter().all(Values::is_primitive) {
         return Values::transformed(args);
@@ -177,9 +180,11 @@ fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Va
         values = values.map_texts(&|text| translate(text, restoration));
     }
 
-    // If an argument had unknown parts, the result is reliable only if it still contains the placeholder. Without it,
-    // a string such as a hash is simply wrong. The result of `dirname`, or a collection, can still hold real parts of
-    // the argument, so it remains one of the possible values.
+    // If an argument had unknown parts, the function has treated the placeholder as ordinary text:
+    // - A string that still contains the placeholder is reliable.
+    // - A string without it, such as a hash, is wrong. The result is then unknown.
+    // - A collection or the result of `dirname` can still hold real parts of the argument, so it remains possible in
+    //   addition to an unknown value.
     let retains_unknown = result.as_str().is_some() && !values.texts().iter().all(Text::is_known);
     if retains_unknown || texts.iter().all(Text::is_known) {
         values
@@ -196,7 +201,8 @@ fn translate(text: &str, pairs: [(char, char); 2]) -> String {
     text.chars().map(replacement).collect()
 }
 
-/// Substitutes the arguments of `format`. The result of any verb other than `%s` and `%v` is also unknown.
+/// The possible results of `format`. Only `%s` and `%v` insert an argument unchanged. Any other verb yields the
+/// argument's strings or unknown text.
 fn format(context: &Context<'_>, args: &[Values]) -> Values {
     let Some((patterns, args)) = args.split_first() else {
         return Values::default();

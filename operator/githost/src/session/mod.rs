@@ -125,13 +125,15 @@ impl Session {
             return self.send(action, request).await;
         }
 
-        // Writes to GitHub take turns. The pause is checked again after the wait, because a rate limit can begin meanwhile.
+        // Writes to GitHub are sent one at a time. The pause is checked again after acquiring the lock, because a rate
+        // limit can begin during the wait for it.
         self.check_pause(action)?;
         let mut next_write = self.next_write.lock().await;
         self.check_pause(action)?;
         ashlar_clock::sleep_until(*next_write).await;
 
-        // The interval counts from the end of the write. It is also set before, in case the caller cancels the write.
+        // The interval counts from the end of the write. `next_write` is also set before the write, because a cancelled
+        // write never reaches the second assignment.
         *next_write = Instant::now() + WRITE_INTERVAL;
         let reply = self.send(action, request).await;
         *next_write = Instant::now() + WRITE_INTERVAL;
@@ -194,7 +196,8 @@ impl Session {
         self.send_with_token(action, request, jwt).await
     }
 
-    /// Every request passes through here. A rate limit is an error, and any other status is a reply.
+    /// Every request passes through here. A rejection because of a rate limit is returned as an error. Any other
+    /// response is returned as a reply, even if its status is a failure.
     async fn send_with_token<'a>(
         &self,
         action: &'a Action,

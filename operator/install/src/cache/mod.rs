@@ -1,8 +1,11 @@
 //! The cache of unpacked provider packages, which several processes and replicas can share.
 //!
-//! Each package is an entry of a [`ContentStore`], named after the SHA-256 of its archive. A package from an upstream
-//! cache has no archive, so its entry is named after the SHA-256 of its `h1:` hash. Callers must verify the entries that
-//! they use.
+//! A package has two hashes, as in Terraform's lock file: `zh:` is the SHA-256 of its archive, and `h1:` is a hash of
+//! its unpacked files.
+//!
+//! Each package is an entry of a [`ContentStore`], named after the SHA-256 of its archive. A package can also arrive as
+//! unpacked files from an *upstream cache*, which is the cache of another process. Such a package has no archive, so
+//! its entry is named after the SHA-256 of its `h1:` hash. Callers must verify the entries that they use.
 //!
 //! Each entry has a *marker*: a file that records the package's size and `h1:` hash, and that is locked while the package
 //! is in use. The *index* maps a source, provider, version and platform to an archive, so that no download is repeated.
@@ -62,7 +65,8 @@ pub(crate) struct CachedPackage {
 type FileDigests = Vec<(PathBuf, CachedDigest)>;
 
 impl CachedPackage {
-    /// Adds the digests that were computed during unpacking, so that the files are not read again.
+    /// Adds the digests that were computed during unpacking to `digests`, so that a later verification does not read
+    /// the files again.
     pub(crate) fn share_digests(&self, digests: &Digests) {
         for (file, cached) in &self.file_digests {
             digests.insert(&self.dir.join(file), cached);
@@ -296,7 +300,8 @@ impl Cache {
         })
     }
 
-    /// Evicts packages until all `reserved` bytes fit. They include the `needed` bytes of the current package.
+    /// Evicts packages until `reserved` bytes fit. `reserved` is the total of this process's reservations, including
+    /// the `needed` bytes of the package that is being added.
     fn evict_for(&self, needed: u64, reserved: u64) -> Result<(), UnpackError> {
         let retained = self.store.evict_for(reserved, self.max_bytes);
         let retained = retained.map_err(|error| self.write_error(error))?;

@@ -1,6 +1,7 @@
 //! Repairs the null and unknown nested blocks that legacy SDK providers return.
 //!
-//! Applied to every ReadResource response, because that response does not identify the SDK.
+//! Every ReadResource response is repaired, because that response does not say which SDK the provider uses.
+//!
 //! Behavior reference: Terraform `objchange/normalize_obj.go`.
 
 use ashlar_value::{
@@ -25,7 +26,7 @@ fn repair(node: SchemaNode<'_>, value: &Value) -> Value {
         return value.clone();
     }
 
-    // The legacy SDK supports neither maps of blocks nor dynamic types.
+    // The legacy SDK supports neither maps of blocks nor dynamic types, so such blocks need no repair.
     node.map(value, |_, child, item| match child {
         SchemaNode::Block(_) => repair(child, item),
         SchemaNode::Blocks(nested) if nested.nesting != Nesting::Map && !nested.block.ty().has_dynamic() => {

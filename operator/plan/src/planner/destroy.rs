@@ -32,8 +32,8 @@ use crate::{
 /// Identifies a current or deposed object.
 pub(crate) type ObjectKey = (ResourceInstance, Option<DeposedKey>);
 
-/// The objects to destroy. A target includes its dependents, and an exclusion protects its dependencies.
-/// `extra_dependencies` supplements the dependencies in the state.
+/// The objects to destroy. Targeting an object also destroys its dependents. Excluding an object also protects its
+/// dependencies. `extra_dependencies` supplements the dependencies in the state.
 pub(crate) fn objects_to_destroy(
     state: &State,
     selection: &Selection,
@@ -76,8 +76,8 @@ pub(crate) fn objects_to_destroy(
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum DestroyNode {
     Object(Box<ObjectKey>),
-    /// All objects that depend on a resource, either in one instance of the resource's module or, with `None`, in other
-    /// modules.
+    /// The objects that depend on a resource. With a module instance, these are the dependents in that instance of the
+    /// resource's own module. With `None`, they are the dependents in other modules.
     Dependents(ConfigResource, Option<ModuleInstance>),
     /// The objects of one module instance that share a list of dependencies. The number only distinguishes the nodes.
     Peers(usize),
@@ -99,8 +99,8 @@ fn destruction_order(
     extra_dependencies: impl Fn(&ConfigResource) -> Arc<[ConfigResource]>,
 ) -> Graph<DestroyNode> {
     let mut graph = Graph::new();
-    // The `Peers` nodes, by the pointer of their list and by module instance. Each entry retains its list, so that no other
-    // list can get the same pointer.
+    // The `Peers` nodes, by the pointer of their dependency list and by module instance. Each entry keeps its list
+    // allocated, so that no other list can get the same pointer.
     let mut groups = HashMap::new();
 
     for (address, deposed) in keys {
@@ -118,7 +118,8 @@ fn destruction_order(
             let (peers, _) = group.or_insert_with(|| {
                 let peers = graph.insert(DestroyNode::Peers(graph.len()));
                 for dependency in list.iter() {
-                    // Instances of one module do not depend on each other.
+                    // A dependency in the same module concerns only this object's module instance, because the
+                    // instances of one module do not depend on each other.
                     let within = (dependency.module == resource.module).then(|| module.clone());
                     let dependents = graph.insert(DestroyNode::Dependents(dependency.clone(), within));
                     graph.link(dependents, peers);
@@ -138,10 +139,14 @@ fn destruction_order(
     graph
 }
 
-/// Plans the removal of the selected objects in the refreshed state and, without targeting, of all outputs. `moved` maps
-/// new addresses to the previous ones that the changes report.
+/// Plans the removal of the selected objects in the refreshed state. Without targeting, it also plans the removal of
+/// all outputs.
 ///
-/// Objects are planned in destruction order, so that the dependencies of an object that cannot be destroyed are skipped.
+/// `needed` has the nodes that the destroy must evaluate. `moved` maps the new address of each moved object to its
+/// previous address, which the change reports.
+///
+/// Objects are planned in destruction order. If an object cannot be destroyed, the objects that it depends on are
+/// therefore skipped.
 pub(crate) async fn plan_removals(
     engine: &Engine<'_>,
     mut results: WalkResults,
@@ -263,7 +268,7 @@ async fn plan_removal(
     let schema = engine.resource_schema(&provider_block.provider, &address.resource.resource);
 
     if address.resource.resource.mode == ResourceMode::Data {
-        // The provider may have removed the data source or changed its schema.
+        // A decoding error is ignored, because the provider may have removed the data source or changed its schema.
         let before = schema.and_then(|schema| ashlar_state::decode_object(object, schema));
         let before = before.unwrap_or_else(|_| Value::null(Type::Dynamic));
         let after = Value::null(before.ty());

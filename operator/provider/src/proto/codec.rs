@@ -42,7 +42,8 @@ const PATH: Shape = Shape(&[(1, &LEAF)]);
 const DIAGNOSTIC: Shape = Shape(&[(4, &PATH)]);
 const COMPLETED: Shape = Shape(&[(1, &DIAGNOSTIC)]);
 const IDENTITY: Shape = Shape(&[(2, &LEAF)]);
-// Protocol 5 has no nested attributes. Its field 10 is not a message, so the same shape works for both versions.
+// In protocol 6, field 10 of an attribute holds its nested attributes. In protocol 5, that field is not a message, so
+// the count does not descend into it. The same shape therefore works for both versions.
 static ATTRIBUTE: Shape = Shape(&[(10, &OBJECT)]);
 static OBJECT: Shape = Shape(&[(1, &ATTRIBUTE)]);
 static BLOCK: Shape = Shape(&[(2, &ATTRIBUTE), (3, &NESTED)]);

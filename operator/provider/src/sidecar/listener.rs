@@ -92,8 +92,11 @@ pub(super) async fn accept_connections(
     }
 }
 
-/// Copies bytes in both directions until either side closes. Waiting for both would let a hung provider occupy the
-/// connection slots of clients that have left. If the client requests a restart instead, returns its connection.
+/// Copies bytes in both directions until either side closes. If the client requests a restart instead, returns its
+/// connection.
+///
+/// This does not wait for both sides to close. Otherwise, a hung provider would keep the connections of departed
+/// clients open, and they would count against the connection limit.
 async fn forward(client: Box<dyn Stream>, address: ListenAddress) -> Option<RestartRequest> {
     // The client sees a failure as a closed connection.
     let provider = address.connect().await.ok()?;

@@ -100,8 +100,8 @@ pub async fn apply_with(
     decode_and_apply(settings, None, request, progress, extensions).await
 }
 
-/// Like [`apply_with`], for a caller that has the result of [`wire::decode`] or [`wire::round_trip`]. This avoids a second copy of
-/// the plan. [`ApplyRequest::plan`] is not read, and can be empty.
+/// Like [`apply_with`], for a caller that already has the decoded plan, from [`wire::decode`] or [`wire::round_trip`].
+/// This avoids a second copy of the plan. [`ApplyRequest::plan`] is not read, and can be empty.
 pub async fn apply_decoded(
     settings: &Settings,
     plan: &Plan,
@@ -216,7 +216,8 @@ async fn run(
     context.files.applying = true;
     context.files.results = Some(FileResults::for_apply(plan, &request.folder));
 
-    // An invalid lock file is ignored. It only selects the registry, and the plan's digests verify the executables.
+    // An invalid dependency lock file is ignored. The file only selects the registry here, and the executables are
+    // verified with the digests in the plan.
     let locks = context.read_lock_file().unwrap_or_default();
     // Installing and starting providers can be slow, and is safe to cancel because no change has started.
     let selected = until_stopped(request.stop, select_planned(context.settings, plan, &locks)).await;

@@ -1,7 +1,8 @@
-//! Confirms the error or missing object that a reused process reports, by repeating the call with a new process.
+//! Repeats a call with a new provider process if a reused process reports an error or a missing object.
 //!
-//! A provider can sign in once and keep that session. After the session has ended, some providers fail, and others report that
-//! objects are gone. A call that can change something is never repeated.
+//! A *reused* process is one that an earlier run has configured. A provider can sign in once and keep that session,
+//! which may since have expired. Some providers then fail, and others wrongly report that objects are gone. A call that
+//! can change something is never repeated.
 
 use std::{
     collections::HashSet,
@@ -27,8 +28,8 @@ use tokio::sync::OnceCell;
 /// Supplies the providers of a run, and wraps those that an earlier run has configured.
 pub(crate) struct ConfirmingProviders {
     pub(crate) plugins: Arc<Plugins>,
-    /// Whether the reused processes are already known to be signed in. This is set for a plan that is only compared with
-    /// the plan just before it, because that plan has used the same processes.
+    /// Whether the reused processes are already known to be signed in. This is set when a plan is repeated only to
+    /// compare the two results, because the first plan has just used the same processes.
     pub(crate) is_tested: bool,
 }
 
@@ -342,8 +343,9 @@ impl Provider for Reused {
     }
 
     async fn close(&self) {
-        // If this run only planned, the old process may be signed out without anyone having noticed. Do not return it to the
-        // pool for the apply that may follow, because a failed write cannot be repeated with a new process.
+        // If this run planned without a call that needs a session, nothing shows that the old process is still signed
+        // in. Do not return it to the pool for the apply that may follow, because a failed write cannot be repeated
+        // with a new process.
         if self.has_planned.load(Ordering::Relaxed) && !self.is_tested.load(Ordering::Relaxed) {
             self.old.keep_apart();
         }

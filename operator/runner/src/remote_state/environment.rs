@@ -21,6 +21,7 @@ const MAX_FILE_BYTES: u64 = 1 << 20;
 #[derive(Clone)]
 pub(super) struct RunEnvironment {
     pub(super) files: Arc<dyn FunctionContext>,
+    /// Whether `files` can read only the Workspace's source, instead of the whole file system.
     pub(super) is_confined: bool,
     /// The directory that `~` expands to.
     pub(super) home: Option<PathBuf>,
@@ -42,7 +43,7 @@ fn lookup<'a>(variables: &'a [(OsString, OsString)], name: &str) -> Option<&'a O
 }
 
 impl RunEnvironment {
-    /// An environment with only these files.
+    /// A confined environment that has `files`, but no variables, credentials or home directory.
     pub(super) fn confined(files: Arc<dyn FunctionContext>) -> Self {
         Self {
             files,

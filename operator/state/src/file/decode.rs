@@ -40,11 +40,11 @@ pub(crate) fn read_into<'a>(
             continue;
         };
 
-        let stored = stored.instances.entry(key.clone()).or_default();
-        stored.provider_key = provider_key;
+        let slot = stored.instances.entry(key.clone()).or_default();
+        slot.provider_key = provider_key;
         let is_duplicate = match deposed {
-            None => stored.current.replace(Arc::new(object)).is_some(),
-            Some(deposed) => stored.deposed.insert(deposed, Arc::new(object)).is_some(),
+            None => slot.current.replace(Arc::new(object)).is_some(),
+            Some(deposed) => slot.deposed.insert(deposed, Arc::new(object)).is_some(),
         };
         if is_duplicate {
             let suffix = deposed
@@ -251,7 +251,7 @@ impl<'a> InstanceReader<'_, 'a> {
 
     fn private(&self) -> Result<Arc<[u8]>, Diags> {
         match STANDARD.decode(self.entry.private.as_deref().unwrap_or_default()) {
-            // The default does not allocate.
+            // An empty `Arc::default()` does not allocate, unlike a converted `Vec`.
             Ok(bytes) if bytes.is_empty() => Ok(Arc::default()),
             Ok(bytes) => Ok(bytes.into()),
             Err(_) => {
@@ -303,7 +303,7 @@ impl<'a> InstanceReader<'_, 'a> {
         Ok(Some(Identity { version, json }))
     }
 
-    /// The legacy flat attributes as JSON, if the instance has no others.
+    /// The legacy `attributes_flat` field as JSON. It is used only if the instance has no `attributes` field.
     fn flat_attributes(&self) -> Option<Raw<'a>> {
         if self.entry.attributes.is_some() {
             return None;

@@ -1,7 +1,10 @@
 //! Parses quoted templates, heredocs and template files.
 //!
-//! Text and sequences (`${…}` and `%{…}`) are collected in a [`Content`]; `directive` then nests them. A `~` strips
-//! whitespace from the adjacent text token only, so the result depends on where the lexer splits text.
+//! A template consists of text and *sequences*: interpolations (`${…}`) and directives (`%{…}`). They are collected as
+//! a flat list in a [`Content`]. The `directive` module then builds the nested `if` and `for` expressions from that
+//! list.
+//!
+//! A `~` strips whitespace from the adjacent text token only, so the result depends on where the lexer splits text.
 
 use ashlar_diag::Span;
 
@@ -142,7 +145,8 @@ impl<'p, 't> TemplateParser<'p, 't> {
         let keyword = is_directive.then(|| self.next_text());
         let event = match keyword {
             None => Ok(Event::Output(self.parser.expr())),
-            // A directive uses more stack than an interpolation, so it counts as another level.
+            // A directive uses more stack than an interpolation, so it counts as another level toward the nesting
+            // limit.
             Some(keyword) if self.parser.enter(1) => {
                 let event = self.directive(keyword, open);
                 self.parser.leave(1);

@@ -23,6 +23,9 @@ pub use self::container::{Entries, Items};
 use crate::{Marks, Number, Refinement, Type};
 
 /// An immutable value with its marks. Cloning is cheap. `==` compares types, contents, marks and refinements.
+///
+/// A *mark* is a flag such as sensitive or ephemeral. A *refinement* is a constraint on an unknown value, for example
+/// that it is not null.
 #[derive(Clone, PartialEq)]
 pub struct Value {
     data: Data,
@@ -31,8 +34,8 @@ pub struct Value {
 
 /// The contents of a value.
 ///
-/// Strings and keys are in NFC. The elements of a collection have one type. Set elements are distinct, unmarked and
-/// sorted. Use the constructors of [`Value`] to maintain these invariants.
+/// Strings and keys are in Unicode Normalization Form C (NFC). The elements of a collection have one type. Set elements
+/// are distinct, unmarked and sorted. Use the constructors of [`Value`] to maintain these invariants.
 #[derive(Clone, PartialEq)]
 pub enum Data {
     /// A typed null.
@@ -47,7 +50,7 @@ pub enum Data {
     String(Arc<str>),
     /// Element type and elements.
     List(Type, Arc<Items>),
-    /// Element type and elements in cty's order.
+    /// Element type and elements, in the order of go-cty, Terraform's value library.
     Set(Type, Arc<Items>),
     /// Element type and elements by key.
     Map(Type, Arc<Entries>),

@@ -63,7 +63,8 @@ fn build(workspaces: &[Workspace]) -> Graph {
         let reason = ready.map_or("Unknown", |ready| &ready.reason);
 
         let node = graph.entry(key.clone()).or_default();
-        // The API server allows only letters, digits and a few separators in a reason, but the CRD does not check that.
+        // By Kubernetes convention, a reason has only letters, digits and a few separators. The CRD does not enforce
+        // that, and other characters could break the output, so only letters and digits are printed.
         node.reason = Some(reason.chars().filter(char::is_ascii_alphanumeric).collect());
         node.has_dependencies = !dependencies.is_empty();
         for dependency in dependencies {
@@ -94,7 +95,8 @@ fn tree(graph: &Graph) -> String {
     let mut text = String::new();
     let mut shown = BTreeSet::new();
 
-    // Start from the Workspaces without dependencies. Then visit all, to find the cycles, which have no such Workspace.
+    // Start from the Workspaces without dependencies. A cycle may be unreachable from them, so every Workspace that is
+    // still not shown then starts a tree too.
     let roots = graph.iter().filter(|(_, node)| !node.has_dependencies);
     for (root, _) in roots.chain(graph) {
         if !shown.contains(root) {

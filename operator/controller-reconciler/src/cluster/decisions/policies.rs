@@ -11,7 +11,8 @@ use crate::cluster::{
     watches::index::ObjectKey,
 };
 
-/// A PlanPolicy without the metadata that could make a whole list undecodable.
+/// A PlanPolicy with only the metadata that the API server validates. Other metadata could fail to decode, and one such
+/// policy would make the whole list unreadable.
 #[derive(Clone, Debug, Deserialize, Resource)]
 #[resource(inherit = PlanPolicy)]
 struct StoredPolicy {
@@ -25,7 +26,8 @@ pub struct PolicyReader {
 }
 
 impl PolicyReader {
-    /// With `required`, a missing permission to list PlanPolicies is an error.
+    /// With `required`, a missing permission to list PlanPolicies is an error. Without it, a missing permission counts
+    /// as an empty list, unless an earlier list has succeeded.
     pub fn new(required: bool) -> Self {
         Self {
             kind: OptionalKind::new(required),
@@ -56,7 +58,8 @@ impl PolicyReader {
     }
 }
 
-/// The index key that represents all PlanPolicies.
+/// The key that stands for all PlanPolicies in the index of watched objects. A change to any policy triggers the
+/// Workspaces that are indexed under it.
 pub fn policy_key() -> ObjectKey {
     ObjectKey::new("PlanPolicy", "", "")
 }

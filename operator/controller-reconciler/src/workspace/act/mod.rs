@@ -62,6 +62,7 @@ pub(super) async fn act(
 ) -> Result<ActionOutcome, ReconcileError> {
     let workspace = &observed.workspace;
     if matches!(decision, Decision::Finalize { .. } | Decision::RemoveFinalizer) {
+        // If another Workspace continues with this state, that Workspace becomes the owner of the output objects.
         outputs::handover::hand_over(context, observed)
             .await
             .map_err(ReconcileError::api("hand the outputs over"))?;
@@ -93,7 +94,8 @@ pub(super) async fn act(
             start(context, observed, decision).await?;
             ActionOutcome::PublishStatus
         }
-        // Do not publish the status yet: only the replica that acquires the lock reports the run.
+        // Do not publish the status yet. Another replica may start the same run, and only the replica that acquires the
+        // state's lock reports it.
         Decision::Plan { .. }
         | Decision::Apply { .. }
         | Decision::Settle(_)
@@ -163,8 +165,9 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
             .await
             .map_err(ReconcileError::Search)?;
 
-        // The authors come from an annotation. Unless the admission policy verifies it, an editor can name anyone, so
-        // the run names no author. The requester of an Operation was verified when the Operation was accepted.
+        // The authors of a change come from an annotation on the Workspace. If the admission policy does not verify
+        // that annotation, an editor can name anyone, so the authors are removed from the run. An Operation needs no
+        // such check, because its requester was verified when the Operation was accepted.
         let client = &context.cached_client;
         let namespace = &observed.reference.namespace;
         if let Some(attribution) = &mut request.info.attribution

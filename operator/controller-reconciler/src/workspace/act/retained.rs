@@ -1,8 +1,10 @@
 //! Stores what a destroy needs, until the Workspace's finalizer is removed.
 //!
 //! A Workspace is often deleted together with the Secrets and ConfigMaps that it references. Each reconcile therefore
-//! stores an encrypted copy of them; see `resolve::retained`. It also keeps the garbage collector from deleting the
-//! last applied plan, from which a destroy is planned if the source is gone.
+//! stores an encrypted copy of them; see `resolve::retained`.
+//!
+//! If the source is gone too, the destroy is planned from the last applied plan. Each reconcile therefore also keeps
+//! the garbage collector from deleting that plan.
 
 use ashlar_api::DeletionPolicy;
 use ashlar_controller_model::{
@@ -56,7 +58,8 @@ async fn try_update(context: &Context, observed: &Observed) -> Result<(), Diags>
         }
     }
 
-    // Without an owner, these entries outlast a foreground deletion of the Workspace.
+    // A foreground deletion removes owned objects before the destroy can run. Remove the owner from the two entries
+    // that a destroy needs: the files that earlier applies wrote, and the last applied plan.
     if destroys {
         store.disown(&kept_files::entry_name(store.keys())).await?;
         if let Some(digest) = &observation.last_applied {
@@ -72,6 +75,7 @@ pub(crate) async fn discard(context: &Context, observed: &Observed) -> Result<()
     let has_checks = observed.rules.checks().next().is_some() || !observed.status.checks.is_empty();
     let failed = |diags: Diags| ReconcileError::Cleanup(format_errors(&diags));
 
+    // If the state was moved out of a terminating namespace, both namespaces can have stored plans.
     let relocated = workspace
         .relocation
         .iter()

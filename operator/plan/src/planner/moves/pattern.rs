@@ -157,7 +157,7 @@ impl MovePattern {
         2 * self.declared.0.len()
     }
 
-    /// The segments without the keys.
+    /// The segments without the keys. Names and keys alternate, so every second segment is a name.
     fn names(&self) -> impl Iterator<Item = &Segment> {
         self.pattern.iter().step_by(2)
     }
@@ -182,7 +182,7 @@ impl MovePattern {
         self.within(&ModuleInstance::root())
     }
 
-    /// Returns whether the endpoint is the resource or one of its instances.
+    /// Returns whether this endpoint names `resource` or one of its instances.
     pub(crate) fn selects(&self, resource: &AbsResource) -> bool {
         self.resource() == Some(&resource.resource)
             && self.overlaps(&segments(&MoveAddress::Resource(resource.clone())))

@@ -1,12 +1,15 @@
 //! The order of the actions that are part of one object's write or destruction.
 //!
-//! The `before` actions, the operation and the `after` actions form a sequence. It starts when the operation alone could
-//! start, and the dependents of the operation wait for its end.
+//! The write or destruction is called the *operation*. The `before` actions, the operation and the `after` actions form
+//! a *sequence*. A sequence starts when the operation alone could start, and the dependents of the operation wait for
+//! the end of the sequence.
 //!
-//! These are the `action` blocks that a resource's `action_trigger` blocks invoke, if the resource uses `on_failure`, a
-//! destroy event or `caller`. `invoke.rs` orders the actions of all other resources. The edges are added in two stages:
-//! [`InstanceActions::attach`] links the steps within each sequence, and [`InstanceActions::link`] connects the
-//! sequences to the rest of the graph once its other edges exist.
+//! A resource's `action_trigger` blocks invoke the actions. This module orders them only if the resource uses
+//! `on_failure`, a destroy event or `caller`. They are then called *instance actions*. `invoke.rs` orders the actions
+//! of all other resources.
+//!
+//! The edges are added in two stages. [`InstanceActions::attach`] links the steps within each sequence.
+//! [`InstanceActions::link`] connects the sequences to the rest of the graph, once the graph's other edges exist.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -75,7 +78,8 @@ impl InstanceActions {
         }
 
         for (index, invocation) in invocations.iter().enumerate() {
-            // Only the callers of instance actions have an `on_failure` setting. `invoke` orders the other actions.
+            // The caller is the object that triggers the action. It has an `on_failure` setting only for an instance
+            // action. `invoke.rs` orders the other actions.
             let Some(caller) = invocation.caller().filter(|caller| caller.on_failure.is_some()) else {
                 continue;
             };
@@ -148,10 +152,10 @@ impl InstanceActions {
 impl Group {
     /// Makes the dependents of each operation wait for its `after` actions.
     ///
-    /// An action can refer to its own resource, or to a dependent of that resource. The action then waits for a
-    /// dependent of its own operation, and making that step wait for the action would form a cycle. The dependents of
-    /// that step wait instead. For example, if `c` depends on `b`, `b` depends on `a`, and the action of `a` refers to
-    /// `b`, the order is `a`, `b`, the action, `c`.
+    /// An action can refer to its own resource, or to a dependent of that resource. The action then waits for a step
+    /// that depends on the action's operation. That step cannot also wait for the action, because the edges would form
+    /// a cycle. The step's own dependents wait for the action instead. For example, if `c` depends on `b`, `b` depends
+    /// on `a`, and the action of `a` refers to `b`, the order is `a`, `b`, the action, `c`.
     fn delay_dependents(&self, graph: &mut Graph<Op>, joins: &mut Joins) {
         let ends = self
             .sequences
@@ -192,8 +196,9 @@ impl Group {
         joins.connect(graph, &indirect, &last_actions);
     }
 
-    /// Runs destroy actions while the resources that they or their providers use exist: after those are written, and
-    /// before they are destroyed. An edge that contradicts the order of the changes is omitted.
+    /// Orders this group's destroy actions relative to `used`, the resources that the actions or their providers refer
+    /// to. Those resources must exist while the actions run. The actions therefore run after the resources are written,
+    /// and before they are destroyed. An edge that would form a cycle is omitted.
     fn link_used_resources(
         &self,
         graph: &mut Graph<Op>,

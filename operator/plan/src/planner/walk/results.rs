@@ -1,4 +1,6 @@
 //! The results that visits return, and the results of a whole walk.
+//!
+//! The *walk* plans the nodes of the graph in dependency order. A *visit* plans one node or one of its instances.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
@@ -27,7 +29,7 @@ pub(crate) struct WalkResults {
     pub(crate) changes: Vec<Change>,
     /// The differences that the refresh found, and the moves.
     pub(crate) drift: Vec<Change>,
-    /// The objects that a minimal refresh has read.
+    /// The objects that were read in a *minimal refresh*, which uses the stored values of all other objects.
     pub(crate) reads: Reads,
     /// The resources whose pending changes postpone the read of a data source.
     pub(crate) awaited: HashSet<ConfigResource>,
@@ -52,7 +54,7 @@ pub(crate) struct Reads {
     pub(crate) objects: HashSet<(ResourceInstance, Option<DeposedKey>)>,
     /// The objects whose stored values the walk has used, although a read would have changed them.
     pub(crate) outdated: Vec<ResourceInstance>,
-    /// Whether the results must be discarded for a plan that reads every object. See
+    /// Whether the caller must discard the results, and plan again with a read of every object. See
     /// [`RefreshReport::needs_full_plan`](crate::RefreshReport::needs_full_plan).
     pub(crate) needs_full_plan: bool,
 }
@@ -80,13 +82,13 @@ pub(super) enum Record {
     Expansion(AbsResource, Expansion),
     /// The new object of a replacement, as `replace_triggered_by` compares it.
     TriggerValue(Box<(ResourceInstance, Value)>),
-    /// A resource that data sources must wait for, although it has no change. A read-only plan reports its missing
-    /// objects this way.
+    /// A resource that data sources must wait for, although it has no change. This occurs in a read-only plan, which
+    /// plans no creation for an object that is missing from the state.
     Pending(AbsResource),
     /// A data source that waits for the pending changes of its dependencies.
     Waiting(AbsResource),
     Check(String, Check),
-    /// A check whose status is unknown unless another record has its result.
+    /// The address of a check that the plan must list. Its status is unknown unless a `Check` record has its result.
     ExpectedCheck(String),
     Output(Arc<str>, Box<OutputChange>),
     ModuleOutput(ModuleInstance, Arc<str>),

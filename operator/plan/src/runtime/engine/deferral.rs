@@ -1,9 +1,10 @@
-//! Tracks deferred instances and nodes: those that a provider defers, those with unknown instance keys, and their
-//! dependents.
+//! Tracks *deferred* instances and nodes, whose changes are postponed to a later plan. These are the instances that a
+//! provider defers, the nodes with unknown instance keys, and the dependents of both.
 //!
-//! The walk still plans them as a preview, and `planner::deferred` then separates their changes from the others.
-//! Deferral must be enabled by the user and never happens during apply. Behavior reference: Terraform
-//! `internal/plans/deferring/deferred.go`.
+//! The walk still plans them, but only to show the user their likely changes. `planner::deferred` then separates those
+//! changes from the others. Deferral must be enabled by the user and never happens during apply.
+//!
+//! Behavior reference: Terraform `internal/plans/deferring/deferred.go`.
 
 use std::collections::{HashMap, HashSet};
 
@@ -43,7 +44,7 @@ impl Deferrals {
         self.whole_nodes.insert(node.clone());
     }
 
-    /// Defers `node` if any instance of a dependency is deferred, even one that it does not refer to.
+    /// Defers `node` if any instance of a dependency is deferred, even an instance that `node` does not refer to.
     pub(crate) fn propagate(&mut self, graph: &Graph<Node>, node: &Node) {
         let has_deferred_dependency =
             !self.is_empty() && graph.dependencies(node).any(|needed| self.affects(needed));
@@ -68,8 +69,9 @@ impl Deferrals {
         self.covers(node) || self.partial_nodes.contains(node)
     }
 
-    /// Whether the instance must not be read, because its provider's configuration is deferred. Such a provider has only
-    /// previewed values as its arguments, so it might query the wrong endpoint and report the object as deleted.
+    /// Whether the instance must not be read, because its provider's configuration is deferred. Such a provider's
+    /// arguments come from changes that have not been applied, so it might query the wrong endpoint and report the
+    /// object as deleted.
     pub(crate) fn is_unreadable(&self, address: &ResourceInstance) -> bool {
         !self.unreadable_nodes.is_empty()
             && nodes_of(address)

@@ -1,7 +1,10 @@
 //! `create --recursive`: prints a Workspace for each environment of each root module, and for each Terragrunt unit.
 //!
-//! `discover` classifies the directories, and each stack becomes a `draft`. `states` then compares the states that the drafts
-//! select, and `report` formats the result.
+//! An *environment* is one deployment of a root module, with its own variable or backend files, such as `prod.tfvars`.
+//! A *stack* has everything that goes into one Workspace, apart from its name and credentials.
+//!
+//! `discover` classifies the directories. Each stack then becomes a `draft`, which is a stack with a name and notes for
+//! the user. `states` finds the drafts that would share a Terraform state, and `report` formats the result.
 
 mod discover;
 mod draft;
@@ -58,7 +61,8 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
 }
 
 fn generate(args: &Args, namespace: Option<&str>, progress: &dyn Fn(&str)) -> anyhow::Result<Report> {
-    // An invalid option is one error, instead of one for each directory.
+    // Validate the credential options first. An invalid one then causes a single error, instead of one for each
+    // directory.
     args.credentials.env()?;
     let top = Checkout::open(&args.directory)?;
     let mut report = Report::default();
@@ -99,11 +103,13 @@ fn draft_all(
 ) -> Vec<Draft> {
     let catalog = Catalog::new(top);
     let url = git["url"].as_str().unwrap_or_default();
-    // Reserve the name of every directory, so that no environment takes it. Dependencies refer to units by that name.
+    // Reserve the Workspace name of every directory, so that the Workspace of an environment cannot take it. A unit
+    // must keep that name, because its dependents refer to it.
     let paths = top.repository.modules.iter();
     let mut taken: BTreeSet<_> = paths.map(|path| name::of_directory(&top.at(path), url)).collect();
 
-    // Units come first, because only a converted unit shows which directory is its module.
+    // Units come first. A directory that is a unit's module must be skipped, and only converting the unit shows which
+    // directory that is.
     let mut directories = discover(top);
     directories.sort_by_key(|(_, role)| !matches!(role, Role::Unit));
     let units = directories.partition_point(|(_, role)| matches!(role, Role::Unit));
@@ -162,6 +168,8 @@ fn draft_unit(unit: &Checkout, name: String, git: &Json, args: &Args) -> anyhow:
     })
 }
 
+/// Returns a draft for each environment of a root module. A *pairing* has the files of one environment. `taken` has the
+/// Workspace names that are already in use.
 fn draft_root(
     checkout: &Checkout,
     name: &str,

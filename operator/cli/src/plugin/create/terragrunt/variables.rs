@@ -33,6 +33,7 @@ use crate::plugin::{
 
 /// The limit of `spec.variables`.
 const MAX_VARIABLES: usize = 256;
+/// The variable file that receives inputs if there are more than `MAX_VARIABLES`.
 const OVERFLOW_FILE: &str = "terragrunt-inputs.auto.tfvars.json";
 /// 2^53. `terragrunt render` converts numbers to 64-bit floating point, which cannot hold every integer from here on.
 const FIRST_INEXACT: f64 = 9_007_199_254_740_992.0;
@@ -56,6 +57,7 @@ impl Writer<'_> {
         let files = workdir.config_files(self.dialect);
         let (module, _) = read_root(&files, self.dialect, &mut Sources::new());
         let declared = module.variables;
+        // The outputs of a dependency can set further variables, whose names are not known.
         if inputs.is_open {
             withhold_unset(declared.keys().map(|name| &**name), inputs, workdir, notes);
         }
@@ -68,10 +70,12 @@ impl Writer<'_> {
         for (name, input) in &inputs.values {
             let declaration = declared.get(name.as_str());
             if declaration.is_none() {
-                // An undeclared input has no effect. It is retained only if a file that is not known may declare it.
+                // An undeclared input has no effect. It is retained only if some of the module's files are unknown,
+                // because one of those files may declare it.
                 if workdir.is_complete || !ashlar_syntax::is_identifier(name) {
                     continue;
                 }
+                // Only the user's shell sets this variable, so it may be meant for another module.
                 if inputs.only_ambient.contains(name) {
                     omitted.push(format!("TF_VAR_{name}"));
                     continue;
@@ -239,13 +243,14 @@ fn withhold_unset<'a>(
 
 /// Returns the field and content of an entry of `spec.variables`.
 ///
-/// Terragrunt passes each input as text, which Terraform parses only for a collection or the type `any`.
+/// The field is `value`, or `hcl` for text that must be parsed as an expression. The choice imitates Terragrunt, which
+/// passes each input as text. Terraform parses that text only if the variable's type is a collection or `any`.
 fn literal(value: Json, declaration: Option<&Variable>) -> (&'static str, Json) {
     let text = json!(to_argument(&value));
     match declaration.map(|variable| (variable.parse, &variable.ty)) {
         Some((ParseMode::Literal, Type::Dynamic | Type::String)) => ("value", text),
         Some((ParseMode::Expression, _)) if value.is_string() => ("hcl", text),
-        // `kubectl apply` removes the null attributes of an object.
+        // `kubectl apply` would remove the null attributes of an object in `value`. They survive as text.
         _ if has_null(&value) => ("hcl", text),
         _ => ("value", value),
     }

@@ -1,12 +1,14 @@
-//! The [holds](super) that come from pull requests. Most are those of rejected previews.
+//! The [holds](super) that come from pull requests. A *hold* lists changes that need approval in any later plan. Most
+//! holds in this module begin when a user rejects a preview.
 //!
-//! An ordinary hold ends when a plan lacks its changes. That of a rejected preview does not, because the Workspace's
-//! plans lack those changes anyway until the merge. It ends when the changes are applied, when the rejecting user
-//! approves the same preview, or by a *dismissal*. The hold has a digest of its own, and a dismissal is a PlanApproval
-//! of that digest.
+//! An ordinary hold ends when a plan lacks its changes. The hold of a rejected preview must not end that way, because
+//! the Workspace's plans lack those changes until the merge. It ends when the changes are applied, when the rejecting
+//! user approves the same preview, or by a *dismissal*. A dismissal is a PlanApproval that names the digest of the hold
+//! itself, instead of the digest of a plan.
 //!
-//! Such a hold lists its rejections in `earlierRequests`, each by the names of its PullRequest and its PlanApproval.
-//! That PlanApproval is deleted when the hold ends, because it would otherwise begin the hold again.
+//! The hold lists its rejections in `earlierRequests`. Each entry is called a *request*, and consists of the names of
+//! the PullRequest and of the rejecting PlanApproval. That PlanApproval is deleted when the hold ends, because it would
+//! otherwise begin the hold again.
 //!
 //! There are two further kinds of hold:
 //!
@@ -40,6 +42,7 @@ pub(super) fn held_rejections(status: &WorkspaceStatus) -> BTreeSet<String> {
     previews.map(|(_, name)| name.to_owned()).collect()
 }
 
+/// Whether a hold lists the rejection. A hold that is older than the PlanApproval does not count.
 fn is_held(status: &WorkspaceStatus, rejection: &Rejection) -> bool {
     let mut holds = status.holds.iter();
     holds.any(|hold| {
@@ -55,12 +58,13 @@ fn new_hold(rejection: &Rejection, request: String, changes: &ChangeSet) -> Hold
     }
 }
 
-/// Distinguishes the hold on the changes of a pull request's other commits from that of a rejected plan.
+/// The entry in `earlierRequests` of the related hold that belongs to the rejection `request`. The prefix distinguishes
+/// a related hold from the hold of a rejected plan.
 fn related_request(request: &str) -> String {
     format!("related:{request}")
 }
 
-/// The holds of the rejections that have none yet.
+/// Creates a hold for each rejection that has none yet, unless the Workspace has already applied the merge.
 pub(super) fn new_holds(status: &WorkspaceStatus, decisions: &PreviewDecisions) -> Vec<Hold> {
     let rejections = decisions.rejections.iter();
     rejections
@@ -70,7 +74,7 @@ pub(super) fn new_holds(status: &WorkspaceStatus, decisions: &PreviewDecisions) 
 }
 
 /// Removes from each preview's hold the changes that were applied after the merge. If a hold has several pull requests,
-/// a change is removed only if that is true for all of them.
+/// a change is removed only if it was applied after the merge of each one.
 pub(super) fn release_applied(status: &mut WorkspaceStatus, progress: &MergeProgress) {
     let mut holds = std::mem::take(&mut status.holds);
     for hold in holds.iter_mut().filter(|hold| hold.is_of_preview()) {
@@ -84,7 +88,8 @@ pub(super) fn release_applied(status: &mut WorkspaceStatus, progress: &MergeProg
     status.holds = holds;
 }
 
-/// Removes the holds that were dismissed, and those whose plan was applied or approved by the rejecting user.
+/// Removes the hold of a rejected preview if it was dismissed, if the previewed plan was applied, or if the rejecting
+/// user has since approved that preview.
 ///
 /// Returns a message for each dismissal.
 pub(super) fn end(
@@ -155,8 +160,10 @@ fn is_later_by_rejecter(hold: &Hold, review: &Review) -> bool {
     hold.user == Some(escape_line(&review.spec.approver)) && review.created > hold.since.0
 }
 
-/// Whether the last applied plan is a preview of the rejected commit, for each rejection of the hold. Such a
-/// plan has every change that the patterns stand for.
+/// Whether, for each rejection of the hold, the last applied plan has the digest of a preview of the rejected commit.
+///
+/// A hold can contain *patterns*, which are addresses that end in `*`. `release_applied` never removes a pattern,
+/// because it can stand for further changes. An apply of the previewed plan itself has made all of those changes.
 fn is_fully_applied(hold: &Hold, decisions: &PreviewDecisions, last_applied: Option<&String>) -> bool {
     let is_applied = |rejection: &Rejection| {
         rejection.is_applied && last_applied.is_some_and(|digest| rejection.digests.contains(digest))
@@ -170,7 +177,7 @@ fn is_fully_applied(hold: &Hold, decisions: &PreviewDecisions, last_applied: Opt
     })
 }
 
-/// Whether the hold has only one rejection, and its user has since approved the same preview.
+/// Whether the hold has only one rejection, and the rejecting user has since approved the same preview.
 ///
 /// The approval of another preview does not count. It can make a different change to the same object, and may
 /// never be merged.
@@ -203,7 +210,8 @@ fn join_distinct<'a>(names: impl Iterator<Item = &'a str>) -> String {
     distinct.into_iter().collect::<Vec<_>>().join(", ")
 }
 
-/// Whether `changes` name exactly this change. A pattern does not show which changes its preview has.
+/// Whether `changes` name exactly this change. A pattern never counts, because it can also match changes that the
+/// approved preview did not have.
 fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
     !address.ends_with('*')
         && changes
@@ -211,10 +219,11 @@ fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
             .is_some_and(|addresses| addresses.contains(address))
 }
 
-/// Holds the changes of the pending plan that come from another preview of a rejected pull request, such as a
-/// later push.
+/// Adds a related hold for each held rejection. It has the pending plan's changes that come from other commits of the
+/// rejected pull request, such as a later push. It omits the changes that the rejection itself covers, and those that
+/// the rejecting user has since approved.
 ///
-/// `planned` has the plan's changes, including the implied ones.
+/// `planned` has the plan's changes, including the update that each creation implies.
 pub(super) fn hold_related(status: &mut WorkspaceStatus, planned: &ChangeSet, decisions: &PreviewDecisions) {
     for rejection in &decisions.rejections {
         if !is_held(status, rejection) {
@@ -240,8 +249,8 @@ pub(super) fn hold_related(status: &mut WorkspaceStatus, planned: &ChangeSet, de
     }
 }
 
-/// Holds the deletions that no preview showed, if a pull request was merged with a successful commit status that it had
-/// received for another target branch.
+/// Holds the pending plan's deletions that no preview showed, if the plan follows a *foreign merge*. In a foreign
+/// merge, the pull request had received its successful commit status for another target branch.
 pub(super) fn hold_unpreviewed(status: &mut WorkspaceStatus, merged: &MergedRequests, now: Timestamp) {
     let Some(plan) = &status.plan else { return };
 

@@ -9,10 +9,11 @@ use ashlar_eval::paths::{TOP, UNKNOWN};
 use ashlar_funcs::clean_path;
 
 const MAX_PATH_BYTES: usize = 4096;
-/// Enough for `$(dirname "$(readlink -f "$0")")`.
+/// The maximum number of words in a command substitution after `cd`. This is enough for `$(dirname "$(readlink -f
+/// "$0")")`.
 const MAX_SUBSTITUTION_WORDS: usize = 6;
 
-/// Resolves `path` from the directory `base`. Both results and bases are relative to the source.
+/// Resolves `path` from the directory `base`. Both `base` and the result are relative to the source.
 ///
 /// Returns `None` for a path outside the source. `UNKNOWN` in a path stands for text that the analysis could not
 /// determine, which is assumed to contain no `..`.
@@ -26,7 +27,9 @@ pub(super) fn resolve(base: &str, path: &str) -> Option<String> {
         None => format!("{base}/{path}"),
     };
 
-    // The depth of unknown text is not known, so a later `..` can lead anywhere below the highest possible directory.
+    // Unknown text can stand for any number of directories, so the target of a later `..` is unknown too. Return the
+    // highest directory that the path can reach, which contains every possible target. For example, `a/b/UNKNOWN/../c`
+    // yields `a`.
     if let Some((known, rest)) = full.split_once(UNKNOWN)
         && let parents @ 1.. = rest.split('/').filter(|name| *name == "..").count()
     {
@@ -61,7 +64,7 @@ pub(super) fn is_only_parents(path: &str) -> bool {
     path.trim_end_matches('/').split('/').all(|name| name == "..")
 }
 
-/// The directory that contains `path`, or all paths that match it.
+/// The directory that contains `path`. If `path` has unknown text, this is the last directory before that text.
 pub(super) fn parent(path: &str) -> &str {
     let known = path.split(UNKNOWN).next().unwrap_or(path);
     known.rsplit_once('/').map_or(".", |(directory, _)| directory)
@@ -90,7 +93,8 @@ pub(super) fn words(text: &str) -> Vec<Word> {
     let is_separator = |c: char| c.is_whitespace() || "\"'`\\=,;:|&<>()@".contains(c);
     let mut words = Vec::new();
     let mut previous = "";
-    // The number of words since `cd $(`. The rest of the path follows the substitution.
+    // The number of words since `cd $(`, or `None` outside such a command. After the substitution, a word that starts
+    // with `/..` is the rest of the path that `cd` enters.
     let mut substituted = None;
 
     for word in text.split(is_separator).filter(|word| !word.is_empty()) {
@@ -113,7 +117,8 @@ impl Word {
     /// Extracts the path from one word of a command.
     fn parse(word: &str, is_entered: bool) -> Self {
         let word = word.trim_start_matches(['[', '{']).trim_end_matches([']', '}']);
-        // This removes the rest of `file://`, and the name of an option such as `-I../include`.
+        // Remove the `//` that remains of `file://` after the split at `:`. Also remove the name of an option, such as
+        // the `-I` in `-I../include`.
         let word = word.strip_prefix("//").unwrap_or(word);
         let word = match word.find("../") {
             Some(2) if word.starts_with('-') => &word[2..],

@@ -44,7 +44,8 @@ use self::{
     token::{CredentialError, Token},
 };
 
-/// Contains the files of individual providers. No Workspace's name starts with a dot.
+/// Contains the files that only one provider may read. It cannot collide with a Workspace's directory, because no
+/// Workspace's name starts with a dot.
 const PROVIDERS_DIRECTORY: &str = ".providers";
 
 /// The directory tree in which the runs of this process have their credential files.
@@ -52,6 +53,7 @@ pub struct CredentialStore {
     base: PathBuf,
     /// The `cluster` entry of a kubeconfig for the operator's API server.
     cluster: Json,
+    /// In a Job, the directory in which the kubelet keeps the ServiceAccount tokens current.
     projected_tokens: Option<PathBuf>,
     owner: Option<NonZeroU32>,
 }
@@ -61,8 +63,9 @@ pub struct CredentialStore {
 pub(in crate::run) struct Credentials {
     /// The directories that hold the files. The first is the one that all providers can read.
     directories: Vec<PathBuf>,
-    /// A directory that no later run uses.
+    /// The directory of a preview. No later run uses it, so it is removed together with the files.
     temporary: Option<PathBuf>,
+    /// Rewrites the paths that one credential file has of another, so that they point into a preview's directory.
     relocation: Relocation,
     writer: Arc<Writer>,
     variables: Vec<Variable>,
@@ -144,7 +147,8 @@ impl CredentialStore {
             .await
     }
 
-    /// Writes the files of checks that share providers. The caller removes `directory`, which is a [`Self::path`].
+    /// Writes the files for a group of drift checks that share provider processes. `directory` must come from
+    /// [`Self::path`], and the caller removes it.
     pub(in crate::run) async fn write_in(
         &self,
         directory: &Path,

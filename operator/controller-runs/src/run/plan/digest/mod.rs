@@ -1,11 +1,12 @@
 //! Gives the new plan of a Workspace its digest, or decides that the pending plan remains valid.
 //!
-//! A plan can wait for longer than its credentials last. So an approval *binds* the provider settings that
-//! select a *destination*, such as a host, an account or a role, and the apply may renew the others.
+//! A plan can wait for approval for longer than its credentials last. An approval therefore *binds* only the provider
+//! settings that select a *destination*, such as a host, an account or a role. The apply must use the same values for
+//! those settings, and may renew the others.
 //!
-//! The digest has two versions. Version 1 hashes whole objects. Version 2 hashes the bound settings and the
-//! values that the apply evaluates again. A new plan keeps version 1 if an approval may name that digest, and a
-//! plan without changes always uses it.
+//! The digest has two versions. Version 1 hashes whole objects. Version 2 hashes the bound settings and the values that
+//! the apply evaluates again. A new plan normally gets version 2. It gets version 1 if an existing approval may name
+//! that digest, or if the plan has no changes.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -66,6 +67,8 @@ pub(super) async fn assess(
 ) -> Result<Assessment, RunError> {
     let stored = state.stored();
     let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
+    // The *binding* is the part of the digest that covers the provider settings, the ServiceAccount and the ephemeral
+    // variables. It also covers the state in the module's backend, if another tool has changed that state.
     let binding = session.binding(inputs, &created.plan) + &backend.binding(session);
     let identify =
         |binding, evaluated| Identity::new(session, stored, created, Coverage { binding, evaluated });
@@ -91,7 +94,8 @@ pub(super) async fn assess(
     let bound = identity::bind(session, params, created, &own, &earlier, &mut further).await?;
 
     // An approval may name the digest that an earlier release gave this plan. The oldest releases hashed no provider
-    // settings (`unbound_digest`), and later ones used version 1 with the binding (`known_digests`).
+    // settings (`unbound_digest`). Later ones used version 1 with the binding (`known_digests`). `released` becomes the
+    // identity with such a digest, if one matches.
     let mut released = None;
     if let Some(digest) = &params.unbound_digest
         && backend.is_changed() != Some(true)
@@ -103,8 +107,9 @@ pub(super) async fn assess(
     }
     let released = released.or_else(|| Identity::released(session, stored, params, created, &binding));
 
-    // The digests of earlier releases do not cover every destination. If one has changed since the unapplied plan, the new
-    // plan gets version 2, so that the earlier approval does not count for it.
+    // The digests of earlier releases do not cover every destination. A destination has *moved* if it has changed since
+    // the latest plan that was not applied. The new plan then gets version 2, so that the earlier approval does not
+    // count for it.
     let has_moved = !bound.moved.is_empty();
     let identity = match released {
         Some(released) if !has_moved => released,
