@@ -23,8 +23,8 @@
 //!
 //! # Design
 //!
-//! **The order comes from the steps.** An apply rebuilds the graph only for the dependencies and
-//! `create_before_destroy` flags that the state records.
+//! **The order comes from the steps.** An apply rebuilds the graph, but not to order its work. It needs the graph only
+//! to compute the dependencies and `create_before_destroy` flags that it writes to the state.
 //!
 //! **The journal covers the time between saves.** Each save of the state is followed by a pause of four times its
 //! duration, up to five seconds. After a crash, replaying the journal rebuilds the state, and an intent without an
@@ -32,11 +32,13 @@
 //! save includes it first.
 //!
 //! **Renewed credentials reach only providers.** A plan can wait for longer than its credentials last. With a
-//! [`Preflight`], the apply reads data sources again into separate tables, and the caller compares each provider's
-//! arguments before that provider is configured.
+//! [`Preflight`], the apply therefore reads data sources again. It holds the new values apart from the planned ones, so
+//! that they reach neither a resource nor the state. Before each provider is configured, the caller compares the
+//! provider's arguments with the plan.
 //!
-//! **The result does not depend on whether the plan was stored.** The CLI does not store a plan that it applies directly.
-//! [`wire::round_trip`](ashlar_plan::wire::round_trip) gives the same result one change at a time.
+//! **The result does not depend on whether the plan was stored.** Storing a plan drops details of values, such as the
+//! precision of numbers. The CLI does not store a plan that it applies directly, so it drops the same details with
+//! [`wire::round_trip`](ashlar_plan::wire::round_trip), which encodes and decodes one change at a time.
 //!
 //! # Modules
 //!

@@ -186,15 +186,16 @@ impl<'a> StateWriter<'a> {
     /// Saves the current state. Afterwards, each record that was queued is in the saved state or in the journal, unless
     /// the journal cannot be written either.
     pub(crate) async fn save(&self) {
-        // Queued records are written first, unless this save makes them unnecessary.
+        // Queued records are normally written before the save. If they are all outcomes without external effects, the
+        // save makes them unnecessary, so they are held back. `replaced` is then the sequence number of the last one.
         let replaced = self.journal.replaceable_by_save();
         if replaced.is_none() {
             self.journal.flush().await;
         }
 
         let started = self.host.monotonic_ms();
-        // Crash safety: the store may drop the first `covered` records once the state is saved. They are counted before
-        // the state is taken, so that it contains all of their changes.
+        // Crash safety: the store may drop the first `covered` records once the state is saved. The records are counted
+        // before `start_save` takes its snapshot, so that the snapshot contains all of their changes.
         let covered = self.journal.durable_count();
         let encoder = self.start_save();
         let result = self.store.save_streamed(encoder, covered).await;
@@ -205,8 +206,10 @@ impl<'a> StateWriter<'a> {
             self.journal.discard_saved(sequence);
         }
 
-        // After a successful save, retry unwritten outcomes, or recovery would report their intents as uncertain.
-        // After a failed save, write the records that were held back for it.
+        // After a successful save, retry the outcomes that could not be written. Otherwise, the journal would show that
+        // their changes started but not how they ended, and recovery would report them as uncertain.
+        //
+        // After a failed save, write the records that were held back above.
         if is_saved || replaced.is_some() {
             self.journal.flush().await;
         }

@@ -35,15 +35,15 @@ impl StatusView<'_> {
         self.not_ready().is_some() && (self.status.last_failure.is_some() || self.has_outdated_inputs())
     }
 
-    /// The failure of the last run, while `Ready` shows its retry instead. Only a lasting failure still counts then.
-    /// Any other failure ends when its retry starts.
+    /// The failure of the last run, while `Ready` shows its retry instead. Only a *lasting* failure, which probably
+    /// needs a user, still counts during the retry. Any other failure ends when its retry starts.
     fn failure_under_retry(self) -> Option<Failure> {
         let failure = self.parse_failure(&self.status.last_failure.as_ref()?.reason)?;
         (failure.class.persistence == Persistence::Lasting).then_some(failure)
     }
 
-    /// The failure of an apply that a plan has followed. That plan clears `lastFailure`, but not the `Applied`
-    /// condition.
+    /// The failure of an apply, if the Workspace has planned again since. The new plan clears `lastFailure`, so only
+    /// the `Applied` condition still shows the failure.
     fn failure_of_earlier_apply(self) -> Option<Failure> {
         let failure = self.parse_failure(&self.failed_apply()?.reason)?;
         (failure.class.scope == FailureScope::Apply).then_some(failure)
@@ -51,7 +51,8 @@ impl StatusView<'_> {
 
     /// The failure of a poll of the source, which only `SourceReady` shows, because the Workspace stays ready.
     fn failure_of_poll(self) -> Option<Failure> {
-        // The condition is also false during a fetch, and a destroy needs no source.
+        // `SourceReady` is also false during a fetch, which is no failure. For a deleted Workspace, the condition does
+        // not matter, because a destroy needs no source.
         if self.is_readiness_unknown() || self.is_deleted {
             return None;
         }

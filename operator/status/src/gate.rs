@@ -14,13 +14,13 @@ use crate::{
 /// Where the latest plan stands at the gate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GateState {
-    /// No plan is pending, or only a window, a freeze or `PlanOnly` mode withholds it.
+    /// No plan is pending, or the plan is withheld only by an apply window, a freeze or `PlanOnly` mode.
     Open,
     /// The plan awaits approval, for this reason.
     AwaitingApproval(Reason),
     /// The plan has a veto with this reason.
     Vetoed(Reason),
-    /// A check has no result yet, or is inconclusive and still likely to get one from a retry.
+    /// A check has not finished, or it was inconclusive and a retry is still likely to decide it.
     Checking,
     /// The status does not show a decision. The spec may have changed, a run may be in progress, or something other than the
     /// gate may have stopped the Workspace.
@@ -28,7 +28,7 @@ pub enum GateState {
 }
 
 impl<'a> StatusView<'a> {
-    /// The decision on which the Workspace has come to rest.
+    /// The gate's decision about the latest plan. Returns `Checking` or `Undetermined` if there is no decision yet.
     pub fn gate(self) -> GateState {
         let Some(plan) = &self.status.plan else {
             return GateState::Undetermined;
@@ -40,11 +40,12 @@ impl<'a> StatusView<'a> {
         if !self.is_current() {
             return GateState::Undetermined;
         }
-        // Checks end one after another, and each can add a cause to the decision.
+        // Each unfinished check can still add an obstacle, so the decision is incomplete until the last one ends.
         if self.checks_with(Ruling::Pending).next().is_some() {
             return GateState::Checking;
         }
 
+        // The result if the plan has no veto. `class` is the class of the `Ready` condition's reason.
         let without_veto = match self.class() {
             Some(ReasonClass::NeedsApproval) => self.awaited_approval(),
             Some(ReasonClass::Waiting(Wait::Schedule | Wait::PlanOnly)) => GateState::Open,
@@ -102,7 +103,8 @@ impl<'a> StatusView<'a> {
 
     /// The state of a plan for which `Ready` asks for approval.
     fn awaited_approval(self) -> GateState {
-        // A periodic check updates the obstacles but not `Ready`, so the plan may have been approved since.
+        // A periodic check updates the obstacles but not `Ready`, so `Ready` can be outdated. If no obstacle needs
+        // approval, the plan may have been approved since `Ready` was written.
         let obstacles = &self.status.obstacles;
         let needs_approval = |obstacle: &Obstacle| obstacle.effect == ObstacleEffect::NeedsApproval;
         if !obstacles.is_empty() && !obstacles.iter().any(needs_approval) {
@@ -115,7 +117,8 @@ impl<'a> StatusView<'a> {
         GateState::AwaitingApproval(cause.unwrap_or(Reason::AwaitingApproval))
     }
 
-    /// Whether the veto comes from inconclusive checks that are all still in their first retries.
+    /// Whether a retry may lift the veto: it comes from inconclusive checks, none of which has stalled. A check is
+    /// *stalled* if it is not retried, or has been attempted so often that another retry is unlikely to help.
     fn may_retry_lift(self, veto: Reason) -> bool {
         ReasonClass::of(veto) == ReasonClass::Vetoed(Veto::InconclusiveCheck)
             && !self.checks_with(Ruling::Inconclusive).any(is_check_stalled)

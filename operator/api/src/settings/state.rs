@@ -28,9 +28,9 @@ pub struct StateEncryption {
 pub struct StateVersion {
     /// Serial number, by which a `RestoreState` Operation selects the version.
     pub serial: i64,
-    /// Number of resource instances in it.
+    /// Number of resource instances in this version.
     pub resource_count: i64,
-    /// Time at which the apply that replaced it started.
+    /// Start time of the apply that replaced this version.
     pub archived_at: Time,
 }
 
@@ -41,7 +41,7 @@ pub struct ContinuationStatus {
     /// Digests of the interrupted plan, and of the earlier plans that it continued.
     #[schemars(length(max = 5))]
     pub plans: Vec<String>,
-    /// Input digest of those plans. Empty if their digests cover the provider inputs.
+    /// Input digest of the plans in `plans`. Empty if their own digests already cover the provider inputs.
     pub inputs: String,
     /// Serial number of the state after the interruption.
     pub serial: i64,

@@ -125,8 +125,8 @@ pub enum Standing {
 pub struct Basis {
     /// Value of `status.inputs.digest` when the plan was created.
     pub inputs: String,
-    /// Keyed hash of the provider settings and Secret references of a pending plan. Absent if the plan's digest does
-    /// not cover them, because an earlier release created it.
+    /// Keyed hash of the provider settings and Secret references of a pending plan. Absent for a plan of an earlier
+    /// release, whose digest does not cover them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub references: Option<String>,
     /// Lineage of the state. Empty if no state exists yet.

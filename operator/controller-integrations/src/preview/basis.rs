@@ -1,10 +1,12 @@
 //! The *basis* of an entry, which records what its preview was computed from. Pure.
 //!
-//! An entry is outdated if the hashes in its basis differ from those of the current inputs. The basis also has a few facts
-//! about the result for which `WorkspacePreview` has no field.
+//! An *entry* is the preview of one proposed change for one Workspace, in the change's status. It is outdated if the
+//! hashes in its basis differ from those of the current inputs. The basis also has a few facts about the result for
+//! which `WorkspacePreview` has no field.
 //!
-//! The status stores it as one string, because an older CRD would prune separate fields and so invalidate the status's MAC.
-//! Only this module reads or writes that string. The format is released:
+//! The status stores it as one string, because an older CRD would prune separate fields and so invalidate the status's
+//! MAC. Only this module reads or writes that string. Released versions have stored this format, so it must stay
+//! readable:
 //!
 //! ```text
 //! CHANGE[UPSTREAMS]FILES{0|1}.PLAN.COMMIT[.all[.DRIFT]][;FACT]...
@@ -13,8 +15,6 @@
 //! `CHANGE`, `UPSTREAMS`, `FILES` and the digit are the fields of [`Selection`]. `.all` stands for
 //! [`PreviewBasis::is_complete`], and `DRIFT` has the three flags of [`DriftKind`]. A `FACT` is the name of a
 //! [`Caveat`], or `outputs=FLAGS:HASH` for [`ChangedOutputs`].
-//!
-//! An *entry* is the preview of one proposed change for one Workspace, in the change's status.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -31,12 +31,12 @@ pub(crate) struct PreviewBasis {
     pub(crate) selection: Selection,
     /// A hash of the Workspace's state and of the policies, which determine the plan for given files.
     pub(crate) plan: ShortHash,
-    /// The start of the commit that the Workspace has fetched.
+    /// A prefix of the ID of the commit that the Workspace has fetched.
     pub(crate) commit: String,
     /// Whether the entry records everything that can stop its plan. Earlier releases omitted `drift` and some rule results.
     pub(crate) is_complete: bool,
     pub(crate) drift: Option<DriftKind>,
-    /// Set if the plan changes an output that a dependent reads.
+    /// Set if the plan changes an output that a *dependent* reads. That is another Workspace that depends on this one.
     pub(crate) outputs: Option<ChangedOutputs>,
     pub(crate) caveats: BTreeSet<Caveat>,
 }
@@ -66,7 +66,7 @@ pub(crate) struct DriftKind {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ChangedOutputs {
     /// For each output that dependents read, in the order of the names, whether it changes. The names are not stored.
-    /// If they change, so does `Selection::upstreams`, and the entry is outdated.
+    /// They need not be: other names give another `Selection::upstreams`, which makes the entry outdated.
     pub(crate) flags: Vec<bool>,
     /// Derived from a keyed hash of the planned values.
     pub(crate) values: ShortHash,
@@ -75,11 +75,12 @@ pub(crate) struct ChangedOutputs {
 /// What limits the result of a preview. Caveats are stored in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Caveat {
-    /// The preview uses current outputs, because the change affects too many dependents.
+    /// The preview uses the current outputs of its dependencies instead of the planned ones, because the change affects
+    /// too many dependents.
     OverLimit,
-    /// The preview cannot start, because an upstream preview has no outputs to pass on.
+    /// The preview cannot start, because the preview of a dependency has no planned outputs to pass on.
     NotPlanned,
-    /// The merge of a file could not be computed, so other files than the merged ones were planned.
+    /// The merge of a file could not be computed, so the planned files may differ from the result of the merge.
     Conflict,
     /// The plan defers changes.
     Deferred,

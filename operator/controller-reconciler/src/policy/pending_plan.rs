@@ -14,7 +14,7 @@ pub(crate) struct PendingPlan<'a> {
     pub(crate) digest: &'a str,
     pub(crate) kind: PlanKind,
     pub(crate) basis: &'a Basis,
-    /// `None` if the status does not list them.
+    /// The plan's changes. `None` if `status.unappliedPlans` has no entry for the plan.
     pub(crate) changes: Option<&'a ChangeSet>,
     pub(crate) drift: Option<&'a DriftStatus>,
 }
@@ -41,7 +41,8 @@ impl<'a> PendingPlan<'a> {
     }
 }
 
-/// The results of the rules for a pending plan, before it is known that they count.
+/// The unverified results of the policy rules for a pending plan. The gate may use them only after `verify` has
+/// accepted them.
 #[derive(Clone, Copy)]
 pub(crate) enum ReportedResults<'a> {
     /// From a Workspace's status. They count only if their MAC matches the plan and the current rules.
@@ -49,7 +50,8 @@ pub(crate) enum ReportedResults<'a> {
         reported: Option<&'a RulesStatus>,
         keys: &'a WorkspaceKeys,
     },
-    /// From a preview, which is authenticated as a whole and is repeated when the rules change.
+    /// From a preview. They need no further verification, because a preview is authenticated as a whole and is repeated
+    /// when the rules change.
     OfPreview(RuleResults<'a>),
 }
 

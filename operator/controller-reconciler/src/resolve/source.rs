@@ -39,7 +39,8 @@ pub(crate) struct ResolvedSource {
     pub(crate) request: FetchRequest,
     /// Whether the wanted revision has not been fetched. Nothing is planned or applied until it is.
     pub(crate) outdated: bool,
-    /// How often to check for a new revision. `None` for an immutable or watched source.
+    /// How often to check for a new revision. `None` if the source is immutable, or if the operator watches it instead,
+    /// as it does a Flux source or a ConfigMap.
     pub(crate) poll_interval: Option<Duration>,
     /// The last failure of an identical request.
     pub(crate) failure: Option<SourceFailure>,
@@ -169,8 +170,9 @@ pub(super) fn resolve(
         .and_then(|status| status.last_handled_upgrade.as_ref())
         .or(record.last_handled_upgrade.as_ref());
     let new_upgrade = if upgrade == handled { None } else { upgrade };
-    let pinned = if new_upgrade.is_none() { status } else { None };
-    let fetched = pinned.and_then(|status| key.verify(status, keys));
+    let usable_status = if new_upgrade.is_none() { status } else { None };
+    // The last fetch, if its MAC is valid for the current spec and variables.
+    let fetched = usable_status.and_then(|status| key.verify(status, keys));
 
     // This hash identifies the request, so that a failure counts only for an identical one.
     let artifact_digest = artifact.map_or("", |artifact| &artifact.digest);
@@ -197,8 +199,9 @@ pub(super) fn resolve(
         }
     };
 
-    // Without verified pins in the status, fall back to those that are stored with the state.
-    let pins = pinned
+    // Without verified pins in the status, fall back to the pins in the state's record. They are *untrusted*, because a
+    // tenant can edit that record.
+    let pins = usable_status
         .map(|status| verified_pins(status, keys))
         .unwrap_or_default();
     let has_untrusted_pins = pins.is_empty() && fetched.is_none() && new_upgrade.is_none();

@@ -1,8 +1,12 @@
 //! Compares an apply's destinations with the reviewed ones, and consumes the approval only if the apply can begin.
 //!
 //! A *destination* is a provider setting that selects where changes go, such as a host, an account or a role. The apply
-//! evaluates the settings again to renew their credentials. Each block is compared before its provider is configured, and
-//! the approval is consumed when nothing more can be prepared. [`super::stored::bound_arguments`] describes the whole design.
+//! evaluates the settings again to renew their credentials.
+//!
+//! A *block* is a provider configuration, or a data source or ephemeral resource that supplies a provider's arguments.
+//! Each block is compared with the plan before its provider is configured. The approval is consumed as late as
+//! possible: after all preparation that can precede the first change. [`super::stored::bound_arguments`] describes the
+//! whole design.
 
 use std::{
     collections::BTreeSet,
@@ -77,8 +81,11 @@ impl<'a> DestinationCheck<'a> {
         self.compare(BlockArguments::new())
     }
 
-    /// Compares `blocks`, and the data sources and ephemeral resources that were read since the last call, with the plan.
-    /// Describes all differences so far, so after one difference every later call fails, and no further provider is used.
+    /// Compares `blocks`, and the data sources and ephemeral resources that were read since the last call, with the
+    /// plan.
+    ///
+    /// The result describes all differences so far, including those of earlier calls. After the first difference, every
+    /// call therefore reports one, and no further provider is used.
     fn compare(&self, blocks: BlockArguments) -> Option<String> {
         let keys = &self.start.session.env.keys;
         let mut changed = self.changed.lock();

@@ -37,13 +37,15 @@ pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result
     Ok(locked.finish(outcome).await)
 }
 
-/// Encrypts the state with the active key. Locking it suffices, because opening the store rewrites whatever uses another.
+/// Encrypts the state with the active key. Locking the state is enough: that opens the store, which rewrites all data
+/// that is not encrypted with the active key.
 pub(super) async fn reencrypt(session: &RunSession) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
     let locked = LockedState::acquire(session, "OperationTypeEncrypt").await?;
     Ok(locked.finish(Ok(Outcome::Reencrypted)).await)
 }
 
+/// Stores the Workspace's holds with the state. A *hold* lists changes that need approval in any later plan.
 pub(super) async fn store_holds(session: &RunSession) -> Result<RunResult, RunError> {
     let locked = LockedState::acquire(session, "OperationTypeHold").await?;
     let stored = locked.store_holds(session).await;
@@ -51,8 +53,8 @@ pub(super) async fn store_holds(session: &RunSession) -> Result<RunResult, RunEr
     Ok(locked.finish(outcome.map(|()| Outcome::HoldsStored)).await)
 }
 
-/// Ends uncertain changes by writing an outcome for each to the journal. The outcome is the object in `state`, or in the
-/// stored state if that is `None`.
+/// Resolves uncertain changes. The journal has an *intent* for each, but no outcome, so this writes one. The outcome is
+/// the object as it is in `state`. If `state` is `None`, the stored state is used.
 pub(super) async fn resolve_intents(
     locked: &mut LockedState,
     intents: &[Intent],
@@ -91,8 +93,9 @@ pub(super) async fn finalize(
     let wanted = &session.history.record;
     let needs_record = wanted.handed_over || wanted.suspension.is_some();
     let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
-        // A user has locked the state, so it is neither changed nor deleted. The Workspace's deletion waits for that
-        // lock only if holds, a handover or a suspension would otherwise not be recorded.
+        // A user has locked the state, so it is neither changed nor deleted. The deletion normally continues without
+        // the lock. It waits only if the state is retained and the next Workspace must inherit something that is not
+        // stored yet: holds, a handover or a suspension.
         Err(RunError::LockHeld(lock)) if !lock.by_replica => {
             let would_lose_record =
                 !delete_state && (needs_record || has_unstored_holds(session).await.map_err(failed)?);

@@ -34,14 +34,16 @@ const MAX_LOCAL_ARGUMENTS: usize = 20_000;
 /// A longer argument is not considered a local path.
 const MAX_LOCAL_ARGUMENT_BYTES: usize = 512;
 
-/// How a configuration uses paths. Relative paths start in the root module, and absolute ones with [`TOP`].
+/// How a configuration uses paths. A relative path is relative to the root module. An absolute path starts with
+/// [`TOP`], the placeholder for the source's top directory.
 #[derive(Debug, Default)]
 pub struct Uses {
     /// The paths that functions read or test.
     pub files: BTreeSet<Arc<str>>,
     /// The patterns of `fileset`, including their directories.
     pub searches: BTreeSet<String>,
-    /// The commands, and the arguments that can leave their directory.
+    /// The commands, and the arguments that may name a path outside the directory in which they start. Such an argument
+    /// contains `..` or the absolute path of the source.
     pub arguments: BTreeSet<Argument>,
     /// The other arguments that could be paths. They cannot leave the root module's directory.
     pub local_arguments: BTreeSet<Arc<str>>,
@@ -115,7 +117,8 @@ impl<'a> Context<'a> {
         self.visited.store(MAX_VISITED_BYTES + 1, Ordering::Relaxed);
     }
 
-    /// Charges for an intermediate result, which becomes unknown if it exceeds a limit.
+    /// Adds the size of an intermediate result to the visited bytes, and returns that result. Returns an unknown value
+    /// instead if the result is too large or the analysis is exhausted.
     pub(super) fn visit(&self, values: Values) -> Values {
         if values.bytes() > MAX_VALUE_BYTES {
             self.exhaust();

@@ -226,7 +226,7 @@ fn has_items(value: &Value) -> bool {
     value.as_items().is_some_and(|items| !items.is_empty())
 }
 
-/// An element that is not certainly different from the value being searched for.
+/// An element that equals the value being searched for, or may turn out to equal it.
 #[derive(PartialEq)]
 enum Match {
     /// The element at this index is equal to the value.

@@ -42,12 +42,14 @@ pub(crate) struct NodeReferences<'t> {
 pub(crate) struct SourceReference {
     /// The module in which the expression is evaluated: that of the node, or an enclosing one.
     pub(crate) module: ModuleAddr,
+    /// The object that is referenced, such as a variable, a resource or a module call.
     pub(crate) subject: Subject,
     /// The literal instance key.
     pub(crate) key: InstanceKey,
     /// The memory address of the traversal, which identifies it in the syntax tree.
     pub(crate) traversal: usize,
-    /// Whether the traversal ends with its subject, so that a computed index after it selects an instance.
+    /// Whether the traversal ends with its subject. If so, a computed index after it selects an instance, as in
+    /// `a.b[count.index]`. In `a.b.c[count.index]`, the index applies to the attribute instead.
     pub(crate) ends_at_subject: bool,
 }
 
@@ -186,7 +188,7 @@ impl<'t> NodeReferences<'t> {
         }
     }
 
-    /// The keys of the resources that are named only by key.
+    /// The referenced keys of each resource. Omits a resource that is also referenced without a key.
     fn into_keys(self) -> Keys {
         let mut keys = Keys::new();
         for (resource, key) in self.keys {

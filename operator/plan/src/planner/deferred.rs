@@ -1,7 +1,12 @@
 //! Separates the deferred changes from those that the plan applies.
 //!
-//! Two rules go beyond Terraform: an object is not destroyed while a deferred object may still use it, and the move of
-//! a deferred object remains a change, so that it must pass the approval gate.
+//! A change is *deferred* if it must wait for a later plan, for example because its `count` is not known yet.
+//!
+//! Ashlar has two rules that Terraform lacks:
+//!
+//! - An object is not destroyed while an object with a deferred change may still use it.
+//! - If an object with a deferred change moves to a new address, the move stays in the plan as a change of its own. It
+//!   must therefore pass the approval gate.
 
 use std::collections::{HashMap, HashSet};
 
@@ -88,7 +93,8 @@ fn deferred_request_warning(address: &ResourceInstance) -> Diag {
 fn add_deferred_reads(state: &State, deferrals: &Deferrals, schemas: &Schemas, deferred: &mut DeferredWork) {
     for (address, deposed, object) in state.objects() {
         let resource = &address.resource.resource;
-        // A managed object is refreshed despite deferred dependencies, unless its provider is deferred.
+        // A managed object that is deferred only because of its dependencies has still been refreshed, so it is skipped
+        // here. The exception is an object whose provider configuration is deferred too.
         let is_unreadable = |reason: &DeferredReason| {
             *reason != DeferredReason::DeferredPrereq
                 || resource.mode == ResourceMode::Data
@@ -159,8 +165,9 @@ fn is_deferrable_destroy(change: &Change) -> bool {
 /// The resources whose objects must not be destroyed yet, because a deferred object may still use them. These are the
 /// dependencies of deferred objects, and in turn the dependencies of each object whose destruction is postponed.
 ///
-/// Resources that a data source waits for are excluded. If their destruction were deferred, the data source would be
-/// unknown in every plan, and its dependents would be deferred or replaced forever.
+/// A resource is excluded if a data source cannot be read until that resource's changes are applied. If its destruction
+/// were deferred, the data source would be unknown in every plan, and the data source's dependents would be deferred or
+/// replaced forever.
 fn resources_in_use(
     results: &WalkResults,
     deferrals: &Deferrals,
@@ -181,7 +188,8 @@ fn resources_in_use(
             .extend(recorded);
     }
 
-    // Recorded dependencies use the addresses from before a move, so an old address leads on to the new one.
+    // Recorded dependencies use the addresses from before a move, so each old address gets the new one as a dependency.
+    // The search below then reaches the moved resource.
     for (to, from) in &runner.moves.from {
         dependencies_of
             .entry(from.resource.config())

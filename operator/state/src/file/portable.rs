@@ -54,7 +54,7 @@ pub fn portable_file<'a>(file: &'a [u8], state: &State) -> Result<Cow<'a, [u8]>,
 
 fn is_portable_check(result: &Json) -> bool {
     let address = result["config_addr"].as_str().unwrap_or_default();
-    // Every second word is `module` until the resource's own address begins.
+    // Skip the `module.NAME` pairs. In `module.a.ephemeral.b.c`, the first word after them is `ephemeral`.
     let mode = address.split('.').step_by(2).find(|word| *word != "module");
     matches!(result["object_kind"].as_str(), Some("resource" | "output")) && mode != Some("ephemeral")
 }

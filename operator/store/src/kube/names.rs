@@ -23,7 +23,8 @@ pub const MAX_STATE_BYTES: u64 = 256 * 1024 * 1024;
 /// Kubernetes limits a label value to this many characters.
 const MAX_LABEL_LENGTH: usize = 63;
 
-/// The fencing number of the object's last writer. [`super::lease`] defines that number.
+/// The fencing number of the object's last writer. That number increases each time the lock is acquired, so that the
+/// writes of an earlier holder can be rejected. See [`super::lease`].
 pub(super) const FENCE: &str = "ashlar.dev/fence";
 /// The *checkpoint* of Ashlar's last save: the number of the last journal record that the state includes, and that state's
 /// digest. Other tools do not update it when they replace the state.
@@ -32,7 +33,8 @@ pub(super) const COVERED: &str = "ashlar.dev/journal-covered";
 pub(super) const STARTED_PLAN: &str = "ashlar.dev/begun-plan";
 /// The Workspace that owns the state.
 pub(super) const OWNER: &str = "ashlar.dev/workspace";
-/// The name of the Terraform workspace, if the label `tfstateWorkspace` has a derived form of it.
+/// The real name of the Terraform workspace. It is set only if the label `tfstateWorkspace` has a substitute for that
+/// name; see `workspace_label`.
 pub(super) const TERRAFORM_WORKSPACE: &str = "ashlar.dev/terraform-workspace";
 /// The *record*: data that the Workspace needs even if its status is lost. The store does not interpret it.
 pub(super) const RECORD: &str = "ashlar.dev/record";
@@ -53,7 +55,8 @@ pub(super) const HISTORY: &str = "ashlar.dev/history";
 pub(super) const OPERATIONS: &str = "ashlar.dev/operations";
 /// The ID of a lock and the replica that holds it.
 pub(super) const LOCKED_BY: &str = "ashlar.dev/lock";
-/// The label that identifies a chunk's group.
+/// The label that identifies a chunk's group. A *chunk* is a Secret with one piece of larger data, such as a state or a
+/// journal. The chunks of a *group* share a name prefix.
 pub(super) const GROUP: &str = "ashlar.dev/chunks-of";
 /// Terraform's description of the lock holder.
 pub(super) const LOCK_INFO: &str = "app.terraform.io/lock-info";
@@ -309,9 +312,10 @@ impl Slot {
 /// The form of a Terraform workspace's name in object names and labels. That is the name itself if it is valid there, and
 /// otherwise a *derived* form: `prod_eu` becomes `prod.eu.hHASH`.
 ///
-/// The Secret is named `tfstate-WORKSPACE-SUFFIX`, which is ambiguous because both parts can contain hyphens. A derived form
-/// therefore has no hyphen, and a valid name that looks derived up to its first hyphen is replaced too. No other workspace
-/// and suffix can then produce the Secret name of a derived form.
+/// The Secret is named `tfstate-WORKSPACE-SUFFIX`. Both parts can contain hyphens, so the workspace `a-b` with the
+/// suffix `c` collides with the workspace `a` with the suffix `b-c`. Two rules prevent such a collision with a derived
+/// form. First, a derived form has no hyphen. Second, a valid name also gets a derived form if its part before the
+/// first hyphen looks like one.
 fn workspace_label(name: &str) -> String {
     let hash = short_hash(&[name]);
     let first_part = name.split('-').next().unwrap_or_default();

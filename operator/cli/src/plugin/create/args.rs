@@ -33,8 +33,8 @@ pub(in crate::plugin) struct Args {
 }
 
 impl Args {
-    /// Converts a Terragrunt unit, and applies the environment options to it. The values that cannot be printed are expected
-    /// in the last Secret of `--vars-from`.
+    /// Converts a Terragrunt unit, and applies the environment options to it. Values that may be secret are not
+    /// printed. The Workspace reads them from the last Secret that `--vars-from` names.
     pub(super) fn convert_unit(
         &self,
         unit: &Checkout,

@@ -1,4 +1,8 @@
-//! The parts of a comment that report checks. Only a detailed comment has their errors, masked attributes and output.
+//! The parts of a pull request's comment that report checks.
+//!
+//! A *check* is a container that examines a masked plan for a policy rule. It *matches* if its exit code triggers the
+//! rule. An *entry* is the preview for one Workspace. Only a detailed comment shows the errors of checks, their output,
+//! and the names of the masked attributes.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +23,7 @@ const MAX_LINE_BYTES: usize = 1000;
 /// The output of checks, by the checksum of its Plan object.
 pub(in crate::repository) type CheckOutputs = BTreeMap<String, String>;
 
-/// The checks of all entries, with those that passed last.
+/// The checks of all entries. Checks that passed are sorted to the end.
 pub(in crate::repository) fn ranked_checks<'a>(
     entries: &[&'a WorkspacePreview],
 ) -> Vec<(&'a WorkspacePreview, &'a CheckResult)> {

@@ -1,4 +1,6 @@
 //! One pull request: its PullRequest object, the status to store, and what this process has learned about it.
+//!
+//! The *host* is the Git host, such as GitHub. An *entry* is the preview for one Workspace in `status.workspaces`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -21,18 +23,20 @@ use crate::preview::entry;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(60);
 
 pub(crate) struct TrackedRequest {
-    /// The object as it was last read or written. A status that the operator did not write is removed.
+    /// The object as it was last read or written. If the operator did not write its status, this copy has no status.
     pub(crate) object: PullRequest,
     /// The status to store. Its head commit is empty until the host has reported the pull request.
     pub(crate) status: PullRequestStatus,
     pub(crate) host: HostKnowledge,
     pub(crate) report: ReportProgress,
-    /// The forecast for each Workspace, by name. The obstacles have been moved from each forecast to its entry in `status`.
+    /// What a merge would do in each Workspace, by name. The obstacles have been moved from each forecast to its entry
+    /// in `status`.
     pub(crate) forecasts: BTreeMap<String, Forecast>,
+    /// The Workspaces and namespaces that the merge may affect, but that the previews do not cover.
     pub(crate) omissions: Omissions,
     /// Whether this process has computed `omissions` for the current target branch.
     pub(crate) has_omissions: bool,
-    /// Whether the pull request is one of the `maxOpen` that may be planned.
+    /// Whether the pull request may be planned. The Repository's `maxOpen` limits how many pull requests have a place.
     pub(crate) has_place: bool,
     /// Whether Plans or Runs may have become obsolete.
     pub(crate) needs_pruning: bool,
@@ -46,13 +50,13 @@ pub(crate) struct HostKnowledge {
     /// The commits of the target branch that were known when the host last reported the merge base.
     pub(crate) compared_with: Option<BTreeSet<String>>,
     pub(crate) failure: Option<HostFailure>,
-    /// The pull request's time of update when its events were last read.
+    /// The "last updated" time that the pull request had when its events were last read.
     pub(crate) events_read_for: Option<Timestamp>,
     /// The latest reopening whose earlier approvals have been withdrawn.
     pub(crate) reopened_at: Option<Timestamp>,
     /// When the reviews were last read.
     pub(crate) reviews_read_at: Option<Timestamp>,
-    /// Whether a commit contains the pull request's merge, for each commit of a Workspace that the host was asked about.
+    /// The host's answers to whether a Workspace's commit contains the pull request's merge, by commit.
     pub(crate) contains_merge: BTreeMap<String, bool>,
 }
 
@@ -155,7 +159,8 @@ impl TrackedRequest {
         self.is_merged() && self.followed().next().is_some()
     }
 
-    /// Whether the omissions must be computed. After a restart, the comment of a merged pull request would otherwise lose them.
+    /// Whether the omissions must be computed. They are held only in memory, so a merged pull request needs them
+    /// computed once after a restart. Otherwise, its comment would no longer list them.
     pub(crate) fn needs_omissions(&self) -> bool {
         self.is_open() || (self.is_merged() && !self.has_omissions)
     }

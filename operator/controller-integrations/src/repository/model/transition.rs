@@ -27,8 +27,8 @@ pub(crate) struct Transition {
     /// Whether the head or the target is new.
     has_moved: bool,
     pub(crate) is_merged: bool,
-    /// Whether the pull request was closed or reopened. Reopening withdraws approvals too, because one can be created
-    /// while the pull request is closed.
+    /// Whether the pull request was closed or reopened. Reopening withdraws approvals too, because an approval can be
+    /// created while the pull request is closed.
     pub(crate) withdraws_approvals: bool,
     /// Whether the commit statuses must be posted again. After a change of the state or the target, the host may show
     /// the status of another pull request with the same head.
@@ -40,7 +40,8 @@ pub(crate) struct Transition {
 pub(crate) struct Comparison {
     /// The merge base to use if the host is not asked, or does not answer.
     pub(crate) merge_base: Option<String>,
-    /// Set if the host must be asked. Holds the commits of the target branch that the Workspaces know.
+    /// Set if the host must be asked. Holds the latest commit of the target branch that each Workspace has seen. When a
+    /// Workspace sees a new commit, the host is asked again.
     pub(crate) due_for: Option<BTreeSet<String>>,
 }
 
@@ -98,7 +99,8 @@ impl TrackedRequest {
 
         Comparison {
             merge_base,
-            // A merge base that comes with the report costs no request.
+            // If the report includes the merge base, the comparison needs no request, so it is done even if it is not
+            // due.
             due_for: (is_due || report.merge_base.is_some()).then_some(commits),
         }
     }
@@ -187,7 +189,8 @@ impl TrackedRequest {
         }
     }
 
-    /// Keeps the reviews from before a reopening from counting.
+    /// Prevents the reviews that precede a reopening from counting as approvals, by advancing each plan's
+    /// `published_at` to the `time` of the reopening.
     pub(crate) fn record_reopening(&mut self, time: Timestamp) {
         for published in self.all_plans_mut().flat_map(|plan| &mut plan.published_at) {
             published.0 = published.0.max(time);

@@ -26,8 +26,9 @@ pub enum RunAction {
     ApplyOperation(Box<OperationApplyParams>),
     /// Rewrites the state, its journal and its history with the active encryption key.
     Reencrypt,
-    /// Copies the holds in the request's history to the state's record, so that they outlast the status. A *hold* lists
-    /// changes that need approval in any later plan, for example because a user has rejected them.
+    /// Copies the holds from the request's `History` to an annotation of the state, so that they survive the loss of
+    /// the status. A *hold* lists changes that need approval in any later plan, for example because a user has rejected
+    /// them.
     StoreHolds,
     /// Checks the replica, which is the copy of the state in an outside backend, and updates it if necessary.
     Replicate {
@@ -53,11 +54,12 @@ pub enum RunAction {
 /// The parameters of a preview.
 ///
 /// A preview can run with its own credentials, but its digest must equal that of the Workspace's plan after the merge.
-/// `plan` therefore has the inputs that the preview uses, and `bound` and `destinations` describe those of the Workspace.
+/// The parameters therefore have two sets of inputs. `plan` has the inputs that the preview runs with. `bound` and
+/// `destinations` describe the Workspace's own inputs, from which the digest is computed.
 #[derive(Serialize, Deserialize)]
 pub struct PreviewParams {
     pub plan: PlanParams,
-    /// The part of the Workspace's own inputs that an approval binds; see `binding::bound_inputs`.
+    /// The part of the Workspace's own inputs that the plan digest covers; see `binding::bound_inputs`.
     pub bound: RunInputs,
     /// The hashes of the hosts and accounts that the Workspace's own inputs select.
     #[serde(default)]
@@ -94,7 +96,8 @@ pub struct ApplyParams {
     pub digest: String,
     /// The current inputs. A stored plan has neither credentials nor the values of ephemeral variables.
     pub inputs: Inputs,
-    /// The input digest of the stored plan, which the run reports again as part of the new basis.
+    /// The input digest of the stored plan. The run returns it in the plan's new `Basis`, which records the inputs and
+    /// state that the plan is based on.
     pub inputs_digest: String,
     /// Whether a user approved this plan. If not, the run does not apply it while the outcome of an earlier change is
     /// unknown.

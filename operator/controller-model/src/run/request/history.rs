@@ -12,7 +12,8 @@ pub struct History {
     pub consumed_approvals: Vec<String>,
     /// The last known state. The stored state must be this version or a later one.
     pub expected_state: Option<StateStatus>,
-    /// The digest of the last plan that was applied completely, or else that of the fallback plan; see [`last_applied`].
+    /// The digest of the last plan that was applied completely. Without one, it is that of the *fallback plan*, which
+    /// is stored only so that a destroy has a configuration; see [`last_applied`].
     pub last_applied: Option<String>,
     /// Whether `last_applied` is the fallback plan, and therefore was never applied.
     #[serde(default)]
@@ -25,7 +26,7 @@ pub struct History {
     /// The record that the run stores with the state. Its `providers` are the provider versions that the run uses.
     #[serde(default)]
     pub record: StateRecord,
-    /// Why the objects of a Workspace without a state may exist already.
+    /// Set if the Workspace has no state, but there is evidence that another state already tracks its objects.
     #[serde(default)]
     pub elsewhere: Option<Elsewhere>,
     /// Whether another tool may be managing the state, so that a plan must not even repair or encrypt it.
@@ -34,8 +35,8 @@ pub struct History {
     /// Whether the current source is a Flux artifact.
     #[serde(default)]
     pub is_from_flux: bool,
-    /// The last value of the reconcile annotation that a plan handled (`status.lastHandledReconcileAt`). If the run has
-    /// another value, a user has requested it.
+    /// The last value of the reconcile annotation that a plan handled (`status.lastHandledReconcileAt`). If the
+    /// annotation has another value now, a user has requested this run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handled_request: Option<String>,
 }

@@ -17,8 +17,8 @@ pub struct RunSettings {
     pub plan: PlanSettings,
     #[serde(default)]
     pub ignored_drift: Vec<DriftIgnore>,
-    /// The ServiceAccount that the run acts as. The run does not check that the Workspace may use it: the reconciler
-    /// requests no plan or apply otherwise.
+    /// The ServiceAccount that the run acts as. The reconciler requests a plan or apply only if the Workspace may use
+    /// this ServiceAccount, so the run does not check that again.
     pub service_account: Option<String>,
     /// Further settings that the plan digest covers: `KIND:NAME` for each provider configuration that the spec refers
     /// to, and `image:IMAGE` for the image of a Job.
@@ -33,7 +33,8 @@ pub struct RunSettings {
     pub ignore_external: bool,
     /// How many of the latest diffs are retained as Plan objects (`spec.history.plans`). With 0, none is published.
     pub retained_plans: usize,
-    /// How many of the latest applies retain their diffs beyond that limit (`spec.history.appliedPlans`).
+    /// How many diffs of the latest applies are retained even if they exceed `retained_plans`
+    /// (`spec.history.appliedPlans`).
     #[serde(default)]
     pub retained_applied_plans: usize,
     /// How many earlier versions of the state are retained (`spec.history.states`).
@@ -50,10 +51,13 @@ pub struct RunSettings {
     pub is_encrypted: bool,
     #[serde(default)]
     pub backend: Option<BackendSettings>,
+    /// The *replica*: a copy of the state that Ashlar maintains in an external backend.
     #[serde(default)]
     pub replica: Option<ReplicaSettings>,
     /// The location of the replica according to the status. It is set only if the run uses an earlier configuration.
-    /// That configuration may name a location that the replica has left, which the run must then not write.
+    ///
+    /// The replica may have moved since then. If that configuration names another location, the run must not write
+    /// there.
     #[serde(default)]
     pub replica_location: Option<String>,
 }
@@ -106,7 +110,7 @@ impl RunSettings {
         self.mode == Mode::PlanOnly && self.backend.is_some()
     }
 
-    /// Whether a Workspace without a state must first find its backend and replica empty.
+    /// Whether the backend and the replica must be empty before the Workspace may start without a state.
     pub fn requires_vacancy(&self) -> bool {
         self.mode != Mode::PlanOnly && (self.backend.is_some() || self.replica.is_some())
     }

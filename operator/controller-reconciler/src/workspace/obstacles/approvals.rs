@@ -1,5 +1,5 @@
-//! Removes the obstacles that need approval if the pending plan has it, and otherwise says which approvals
-//! are missing.
+//! Determines whether the pending plan is approved. If so, removes the obstacles that need approval. If not, describes
+//! the missing approvals.
 //!
 //! A plan can be approved in three ways:
 //!
@@ -51,7 +51,8 @@ pub(crate) fn is_ordinary(reason: Reason) -> bool {
     )
 }
 
-/// Whether the obstacle needs an approval, but has no requirement of its own.
+/// Whether the obstacle is *general*: it needs an approval, but has no requirement of its own. An obstacle for
+/// uncertain changes is never general.
 fn is_general(obstacle: &Obstacle) -> bool {
     obstacle.awaits_approval()
         && obstacle.requirement.is_none()
@@ -72,7 +73,7 @@ struct Needs {
 }
 
 impl Needs {
-    /// `obstacles` must already have the requirement of the spec.
+    /// If the spec has a requirement, `attach_spec_requirement` must already have added it to `obstacles`.
     fn new(observed: &Observation, obstacles: &[Obstacle], is_manual: bool) -> Self {
         let has_requirement = obstacles.iter().any(|obstacle| obstacle.requirement.is_some());
         let has_safeguard = obstacles
@@ -140,7 +141,7 @@ pub(super) fn count(observed: &Observation, obstacles: &mut Vec<Obstacle>) -> Ap
     if has_plan_approvals || is_named || is_reviewed {
         obstacles.retain(|obstacle| !obstacle.awaits_approval());
     } else if let Some(digest) = digest {
-        // A consumed approval stays in the spec, and is not a mistake.
+        // `approvedPlan` stays in the spec after its plan is applied, so a consumed digest is not reported as refused.
         approvals.refused = named_digest
             .filter(|named| !observed.consumed_approvals.contains(named))
             .cloned();
@@ -171,8 +172,8 @@ fn requirements(obstacles: &[Obstacle]) -> Vec<ApprovalRequirement> {
 
 /// Attaches `spec.approval.require`, which applies whenever a plan needs approval for any reason.
 ///
-/// The last obstacle without a requirement receives it. If there is none, a new one follows those that need
-/// approval.
+/// The last general obstacle receives the requirement. If no obstacle is general, a new obstacle is inserted after
+/// those that need approval.
 fn attach_spec_requirement(obstacles: &mut Vec<Obstacle>, requirement: &ApprovalRequirement) {
     let requirement = Some((SPEC_REQUIREMENT.to_owned(), requirement.clone()));
     if let Some(general) = obstacles.iter_mut().rfind(|obstacle| is_general(obstacle)) {
@@ -190,7 +191,10 @@ fn attach_spec_requirement(obstacles: &mut Vec<Obstacle>, requirement: &Approval
 }
 
 /// Adds to each obstacle how many approvals it has and needs, and removes the ordinary obstacles whose own requirement
-/// is met. `shortfalls` numbers the requirements in the order of their obstacles.
+/// is met.
+///
+/// Each of the `shortfalls` is an unmet requirement. It names that requirement by its index among the obstacles that
+/// have one.
 fn add_progress(
     observed: &Observation,
     obstacles: &mut Vec<Obstacle>,
@@ -317,7 +321,8 @@ impl ApprovalRemedy {
     }
 }
 
-/// Adds how to approve the plan, and returns the same as a sentence for the condition.
+/// Adds instructions for approving the plan to the obstacles that need approval. Returns a corresponding instruction
+/// for the condition's message.
 fn add_remedy(observed: &Observation, obstacles: &mut [Obstacle], digest: &str, needs: Needs) -> String {
     let remedy = choose_remedy(observed, obstacles, digest, needs);
     for obstacle in obstacles.iter_mut() {
@@ -383,8 +388,9 @@ fn choose_remedy(
     ApprovalRemedy::for_approver(text, Some(command))
 }
 
-/// Whether the user should not be asked to approve yet. An approval would not help a denied plan, and would repeat
-/// uncertain changes that no user has checked.
+/// Whether the user should not be asked to approve yet. If the plan is denied, an approval would not help. If an
+/// interrupted apply has left changes with an unknown outcome, an approval could repeat them before a user has checked
+/// them.
 fn is_approval_premature(obstacles: &[Obstacle]) -> bool {
     obstacles.iter().any(|obstacle| {
         let is_denial = obstacle.effect == Effect::Deny && obstacle.reason != Reason::ApprovalRejected;

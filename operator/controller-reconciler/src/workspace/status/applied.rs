@@ -1,7 +1,9 @@
 //! Sets the condition `Applied` to false when an apply ends without success. Pure.
 //!
-//! The condition itself is the record of that apply: `status.lastFailure` can describe any kind of run, and the next plan
-//! clears it. `describe` makes the condition true again after a successful apply or an empty plan.
+//! The condition is the lasting record of that apply. `status.lastFailure` cannot serve as that record, because it
+//! describes any kind of run and the next plan clears it.
+//!
+//! The `describe` module makes the condition true again after a successful apply or an empty plan.
 
 use ashlar_api::{PlanKind, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::run::{request::RunKind, result::RunError, run_state::Run};
@@ -14,7 +16,8 @@ pub(super) const LOST_APPLY: &str =
 
 /// Reports an apply that has failed, or that the status shows as running although it no longer exists.
 ///
-/// `run` is this replica's run. Call this before its result is merged, which clears `status.run`.
+/// `run` is the Workspace's run in this operator replica. Call this before the run's result is merged into the status,
+/// because that merge clears `status.run`.
 pub(crate) fn merge_run(status: &mut WorkspaceStatus, run: Option<&Run>, generation: i64, now: Timestamp) {
     let reported_apply = status.run.as_ref().and_then(|reported| reported.name.as_ref());
     let is_reported = run.is_some_and(|run| reported_apply == Some(&run.info.object_name()));
@@ -34,9 +37,10 @@ pub(crate) fn merge_run(status: &mut WorkspaceStatus, run: Option<&Run>, generat
     }
 }
 
-/// Reports an apply that only the state knows about, because its replica ended before the status showed it.
+/// Reports an interrupted apply that the state records but the status does not. That happens if the operator stops
+/// after the apply has started, and before the status is written.
 ///
-/// `begun_plan` is the digest of the last plan whose apply started. No run may be active.
+/// `begun_plan` is the digest of the last plan whose apply started. Call this only while no run is active.
 pub(crate) fn merge_state(
     status: &mut WorkspaceStatus,
     begun_plan: Option<&str>,

@@ -1,8 +1,9 @@
 //! Recognizes the versions of external states that Ashlar knows, and decides whether a replica may be overwritten. Pure.
 //!
-//! The *ledger* lists the hashes of the states that Ashlar has copied from a backend or written to the replica. Any other
-//! content may be the work of another tool, and must not be overwritten. Versions are identified by content, because Azure
-//! changes an ETag whenever Terraform takes the lock.
+//! The *replica* is a copy of the state that Ashlar maintains in an external backend. The *ledger* lists the hashes of
+//! the states that Ashlar has copied from a backend or written to the replica. Any other content may be the work of
+//! another tool, and must not be overwritten. Versions are identified by content, because Azure changes an ETag
+//! whenever Terraform takes the lock.
 
 use ashlar_state::{State, encryption_error, portable_state, same_content};
 use serde::{Deserialize, Serialize};
@@ -33,8 +34,9 @@ impl Version {
 #[derive(Default, Serialize, Deserialize)]
 pub(in crate::run) struct Ledger {
     versions: Vec<Version>,
-    /// The hash of the version in the module's backend that the Workspace has taken into account. Unlike an entry of
-    /// `versions`, it does not permit overwriting that version.
+    /// The hash of the last version in the module's own backend that the Workspace has accepted as known. Only a
+    /// different version counts as a new write to that backend. Unlike an entry of `versions`, this hash does not
+    /// permit overwriting the version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     backend: Option<String>,
     /// The location to which the replica was last written.
@@ -79,7 +81,7 @@ impl Ledger {
         previous.as_ref() != Some(&version.hash)
     }
 
-    /// Whether this version of the backend has nothing that the Workspace does not know about.
+    /// Whether the Workspace already knows this version of the backend: Ashlar has accepted, copied or written it.
     pub(super) fn accounts_for(&self, version: &Version) -> bool {
         self.backend.as_ref() == Some(&version.hash) || self.contains(version)
     }
@@ -95,8 +97,11 @@ impl Ledger {
 
     /// Returns the replica's previous location, if it differs from that of `current`. Call this before adding a version.
     ///
-    /// The ledger of an earlier release has no `replica` field, so the location of its newest version is used. But if
-    /// that is the only version and the state `has_operations`, it may be the source of a cut-over, and is not used.
+    /// The ledger of an earlier release has no `replica` field, so the location of its newest version is used instead.
+    ///
+    /// There is one exception. A `Cutover` Operation copies the state from the module's backend, and adds that version
+    /// to the ledger. If an Operation has written the state (`has_operations`) and the ledger has only one version, its
+    /// location may be that backend rather than a replica. It is then not used.
     pub(super) fn former_replica(&mut self, current: &Version, has_operations: bool) -> Option<String> {
         if self.replica.is_none() && (self.versions.len() > 1 || !has_operations) {
             self.replica = self.versions.first().map(|newest| newest.location.clone());
@@ -113,7 +118,8 @@ impl Ledger {
     }
 }
 
-/// Describes what would be lost if `own` replaced `found`, which is not in the ledger.
+/// Describes what would be lost if the Workspace's `own` state overwrote `found`, which is external content that is not
+/// in the ledger. Returns `None` if nothing would be lost.
 pub(super) fn loss(found: &[u8], own: &State) -> Option<String> {
     let Ok(state) = ashlar_state::read(found) else {
         if encryption_error(found).is_some() {
@@ -124,8 +130,8 @@ pub(super) fn loss(found: &[u8], own: &State) -> Option<String> {
 
     let is_same_lineage = state.lineage == own.lineage;
     let is_redundant = if is_same_lineage {
-        // An empty state of this lineage is compared too. It results from `terraform destroy`, and is not the
-        // placeholder that Terraform writes to a new location.
+        // Terraform writes an empty placeholder state to a new location, which may be overwritten. An empty state of
+        // the same lineage is different: it results from `terraform destroy`, so it is compared like any other.
         state.serial <= own.serial && same_content(&portable_state(&state), &portable_state(own))
     } else {
         state.is_empty()

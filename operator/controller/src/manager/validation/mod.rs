@@ -1,11 +1,14 @@
 //! Writes the status of the objects that no reconcile covers: PlanPolicies, provider configurations, and the Operations and
 //! PlanApprovals of a Workspace that does not exist.
 //!
-//! Every replica and shard does this work. A write is conditional and happens only if the status differs, so one of them wins and
-//! publishes the event. They cannot overwrite each other in a loop: a change to the status of a policy or configuration starts no
-//! validation, and for an Operation or PlanApproval every replica computes the same status.
+//! Every replica and shard does this work. A status is written only if it differs, and the write fails if the object
+//! has changed since it was read. Only one replica therefore succeeds and publishes the event.
 //!
-//! No decision depends on these statuses. Without the permission or the CRD for one, it stays absent.
+//! Replicas cannot overwrite each other in a loop. For a policy or configuration, a change to the status starts no
+//! validation. For an Operation or PlanApproval, every replica computes the same status.
+//!
+//! No decision depends on these statuses. If the operator lacks the permission or the CRD to write a status, that
+//! status stays absent.
 
 mod findings;
 
@@ -112,8 +115,10 @@ impl Validator {
         }
     }
 
-    /// Validates all PlanPolicies. `matches` has the new counts of rule matches, and loses those that
-    /// were added to a status.
+    /// Validates all PlanPolicies.
+    ///
+    /// `matches` counts the plans that each rule has matched since the last validation. A policy's counts are removed
+    /// from it once they are in the policy's status, so that a retry does not add them twice.
     async fn policies(&self, matches: &mut Matches) -> kube::Result<()> {
         let policies: Vec<PlanPolicy> = custom::list(&self.context.cached_client, None).await?;
         if policies.is_empty() {
@@ -142,8 +147,8 @@ impl Validator {
         Ok(())
     }
 
-    /// Whether the policy's checks can run. Disabled checks are no error if the policy covers only namespaces that other
-    /// installations of the operator serve.
+    /// Whether the policy's checks can run. They are disabled if this installation has no `checks_namespace`. That is
+    /// reported only if the policy applies here, because other installations of the operator may serve its namespaces.
     fn checks(&self, policy: &PlanPolicy, namespaces: &[Labels]) -> Checks {
         let applies = |labels: &Labels| self.watches(labels) && covers(&policy.spec, labels) == Ok(true);
         let is_used_here = self.scopes.contains(&None) || namespaces.iter().any(applies);
@@ -205,8 +210,8 @@ impl Validator {
 
     /// Reads the objects that a configuration references in `namespace`, and returns why it cannot be used, if so.
     ///
-    /// A later change to one of these objects causes another validation of the configurations that `reader` stands for: a
-    /// namespace, or [`CLUSTER_SCOPED`].
+    /// The objects are added to the index of references under `reader`, so that a change to one of them causes another
+    /// validation. `reader` is the namespace of a ProviderConfig, or [`CLUSTER_SCOPED`] for a ClusterProviderConfig.
     async fn config_error(
         &self,
         spec: &ProviderConfigSpec,

@@ -28,7 +28,8 @@ type CallResult = Result<Value, Vec<FuncError>>;
 /// The result of a call that has been reported to the run.
 struct ReportedRead {
     result: CallResult,
-    /// The revision of the result, if it is stored and consistent. See [`FileResult::revision`].
+    /// Identifies this version of the result: the cache replaces the `Arc` whenever the value changes. `None` if the
+    /// result is not cached, or differs from the plan. See [`FileResult::revision`].
     revision: Option<Arc<Call>>,
 }
 
@@ -71,11 +72,13 @@ impl Evaluator<'_> {
         shared.map_or(&self.file_calls.cache, |shared| &shared.files)
     }
 
-    /// Makes a call, has the run check its result, and adds it to the effects.
+    /// Makes a call, and has the run compare its result with the plan. Also adds the call to the *effects*, the log
+    /// that determines whether the enclosing expression can be cached.
     fn read_and_report(&self, builtin: &Builtin, call: &Call, args: &[Value]) -> ReportedRead {
         let own_marks = args.iter().map(Value::marks).fold(Marks::NONE, Marks::union);
         let marks = own_marks.union(self.inherited.get());
 
+        // The memory that the read allocates counts against the budget for as long as its result is in use.
         let reservations = self.reservations();
         let (result, stored) = self.read(builtin, call, args);
         let result = result.map(|value| value.with_marks(own_marks));
@@ -120,6 +123,7 @@ impl Evaluator<'_> {
         let inherited = self.inherited.get();
 
         match cache.look_up(self.budget(), call) {
+            // The call has not been repeated often enough to be cached.
             Slot::Counted(_) => (
                 ashlar_funcs::call_redacted(builtin, args, context, inherited),
                 None,
@@ -143,8 +147,8 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Asks the run whether the result matches the plan. That comparison examines the whole result, so a cached result
-    /// that the run has accepted is not reported again for the same kind of read.
+    /// Asks the run whether the result matches the plan. That comparison is expensive, because it examines the whole
+    /// result. Once the run has accepted a cached result, it is therefore not asked again for the same `ReadUsage`.
     fn is_consistent(
         &self,
         call: &Call,

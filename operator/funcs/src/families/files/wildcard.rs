@@ -7,7 +7,8 @@
 //! - A brace group, or three stars in a row, cannot match at the end of a name.
 //! - Malformed syntax is an error only if no star precedes it and a name matches up to it.
 //!
-//! One difference remains: after a star, Terraform skips the alternatives that follow a malformed one, as in `*{{,b}`.
+//! This module reproduces those rules, but differs from Terraform in one case: after a star, Terraform skips the
+//! alternatives that follow a malformed one, as in `*{{,b}`.
 
 use std::ops::RangeInclusive;
 

@@ -6,7 +6,9 @@
 //!
 //! The state records dependencies without module keys. If both resources are in the same module, an object depends only
 //! on those in its own module instance. If they are in different modules, it depends on those in all instances.
-//! Plan digests depend on the order of the pairs.
+//!
+//! A *group* is the steps of one side that share a module instance and a provider configuration. Pairs are formed from
+//! groups. Plan digests depend on the order of the pairs.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +28,7 @@ pub(super) struct Pair {
     pub(super) has_one_provider: bool,
 }
 
-/// One side of a pairing: operations, and the phases to select from them.
+/// The waiting or the awaited side of a pairing. Only the `change_ops` that are in one of the `phases` take part.
 #[derive(Clone, Copy)]
 pub(super) struct Side<'s, 'a> {
     pub(super) change_ops: &'s [&'a ChangeOp<'a>],
@@ -81,21 +83,22 @@ pub(super) fn pairs<'a>(waiting: Side<'_, 'a>, awaited: Side<'_, 'a>) -> Vec<Pai
     };
 
     let all_awaited = groups(awaited);
-    for ((module, _), waiting) in &groups(waiting) {
-        for ((other_module, _), awaited) in &all_awaited {
-            if module == other_module {
-                for group in waiting {
+    for ((waiting_module, _), waiting_groups) in &groups(waiting) {
+        for ((awaited_module, _), awaited_groups) in &all_awaited {
+            if waiting_module == awaited_module {
+                for group in waiting_groups {
                     let same_instance =
-                        awaited.binary_search_by_key(&group.key.instance, |other| other.key.instance);
+                        awaited_groups.binary_search_by_key(&group.key.instance, |other| other.key.instance);
                     if let Ok(index) = same_instance {
-                        add(group, &awaited[index]);
+                        add(group, &awaited_groups[index]);
                     }
                 }
-            } else if has_many_edges(waiting, awaited) {
-                add(&merge(waiting), &merge(awaited));
+            } else if has_many_edges(waiting_groups, awaited_groups) {
+                // Each waiting group waits for all awaited groups, so a single pair expresses the same order.
+                add(&merge(waiting_groups), &merge(awaited_groups));
             } else {
-                for group in waiting {
-                    for other in awaited {
+                for group in waiting_groups {
+                    for other in awaited_groups {
                         add(group, other);
                     }
                 }

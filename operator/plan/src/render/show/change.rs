@@ -92,7 +92,8 @@ pub(super) fn sensitive(schema: Option<&Schema>, value: &Value) -> Json {
     }
 }
 
-/// The fields that resource and output changes share. `if_known` is `after_unknown` for a wholly known value.
+/// The fields that resource and output changes share. If `after` is wholly known, the field `after_unknown` is set to
+/// `if_known`: `{}` for a resource, and `false` for an output.
 fn change_fields(action: Action, before: &Value, after: &Value, if_known: Json) -> Json {
     let mut out = json!({ "actions": action.words() });
     out["before"] = tree::known(before).unwrap_or(Json::Null);

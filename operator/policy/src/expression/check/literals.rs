@@ -16,8 +16,8 @@ pub(super) enum Side {
 
 /// Whether comparing a count, which is on this `side`, with `bound` always has the same result.
 ///
-/// A count is never negative. For example, `count >= 0` is always true and `count < 0` is always false, whereas `count
-/// > 0` depends on the plan.
+/// A count is never negative. For example, `count >= 0` is always true and `count < 0` is always false, whereas
+/// `count > 0` depends on the plan.
 pub(super) fn is_constant(operator: &str, side: Side, bound: &IdedExpr) -> bool {
     let bound = match &bound.expr {
         Expr::Literal(LiteralValue::Int(number)) => *number.inner() as f64,
@@ -33,7 +33,8 @@ pub(super) fn is_constant(operator: &str, side: Side, bound: &IdedExpr) -> bool 
     }
 }
 
-/// A warning if the node lists valid actions that no change has in this combination and order.
+/// A warning if the node is a list of valid actions that can never equal `change.actions`, because of their combination
+/// or order. An example is `['update', 'delete']`.
 pub(super) fn impossible_actions(node: &IdedExpr) -> Option<String> {
     let actions = elements(node)?.iter().map(|element| match &element.expr {
         Expr::Literal(LiteralValue::String(text)) if ACTIONS.contains(&text.inner()) => Some(text.inner()),

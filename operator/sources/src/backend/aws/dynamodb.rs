@@ -1,8 +1,10 @@
 //! The lock and the digest of a state in DynamoDB.
 //!
-//! Terraform stores the MD5 digest of a state in the lock table. It cannot read a state whose digest differs, but accepts a
-//! state without one. Ashlar holds no lock when it writes. It therefore deletes the digest before the upload, and afterwards
-//! adds the new digest only if no other writer has added its own.
+//! Terraform stores the MD5 digest of a state in the lock table. It rejects a state that does not match the stored
+//! digest, but accepts any state if no digest is stored.
+//!
+//! Ashlar holds no lock when it writes, so it must not leave a digest that belongs to another version. It therefore
+//! deletes the digest before the upload. Afterwards, it adds the new digest only if no other writer has added one.
 
 use http::{Method, header};
 use md5::{Digest, Md5};
@@ -17,7 +19,7 @@ use crate::{
     error::{FetchErrorKind, Result},
 };
 
-/// The ID of the lock's item is the state's path. That of the digest's item has a suffix.
+/// The table has one item for the lock and one for the digest. The ID of each is the state's path plus its suffix.
 const LOCK_SUFFIX: &str = "";
 const DIGEST_SUFFIX: &str = "-md5";
 

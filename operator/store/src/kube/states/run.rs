@@ -2,7 +2,8 @@
 //!
 //! Annotations of the state Secret hold what must survive the loss of a Workspace's status. The store does not
 //! interpret two of them: the *record*, which is the Workspace's own data, and the *replica record*, which describes
-//! the copy of the state in an external backend.
+//! the copy of the state in an external backend. Neither is related to the records of the journal, which are numbered
+//! and describe the changes since the last save.
 //!
 //! When an Operation edits the state, the same write also records that Operation as completed, so that a crash cannot
 //! separate the two.
@@ -61,15 +62,18 @@ pub struct KubeStore {
 }
 
 impl KubeStore {
-    /// Claims and reads the state and its journal. If the journal has changes from an interrupted run, saves them
-    /// first. `owner` is the Workspace that [`Self::begin`] and [`Self::claim`] record.
+    /// Claims and reads the state and its journal. To *claim* a Secret is to mark it with this lock's fencing number,
+    /// so that an earlier lock holder can no longer write it.
+    ///
+    /// If the journal has changes from an interrupted run, they are saved first. `owner` is the Workspace that
+    /// [`Self::begin`] and [`Self::claim`] record.
     pub async fn open(
         client: &Client,
         lock: &Lock,
         owner: Option<StateOwner>,
     ) -> Result<(Self, Recovered), Diags> {
         let shared = lock.shared();
-        // The state's metadata is needed only to find the keys of a slot that has none.
+        // If the caller has supplied no encryption keys, the state's metadata says where to find them.
         let metadata = if lock.slot().has_keyring() {
             None
         } else {
@@ -90,6 +94,7 @@ impl KubeStore {
             .or_diags(READ_FAILED)?;
         shared.was_opened.store(true, Ordering::SeqCst);
 
+        // The *checkpoint* has the digest of the last saved state, and the last journal record that it includes.
         let checkpoint = state::checkpoint(slot, state.secret());
         let mut recovered = recover(bytes.as_deref(), journal.journal(), checkpoint.as_ref())?;
         if state.needs_reencryption {
@@ -147,7 +152,8 @@ impl KubeStore {
         Ok((opened, recovered))
     }
 
-    /// Sets a text that [`Self::begin`] and [`Self::claim`] store with the state. Only the first call has an effect.
+    /// Sets the Workspace's record, which [`Self::begin`] and [`Self::claim`] store with the state. Only the first call
+    /// has an effect.
     pub fn set_record(&self, record: String) {
         self.record.get_or_init(|| record);
     }
@@ -166,8 +172,8 @@ impl KubeStore {
 
     /// Adds the stored state to its history before an apply, like [`Self::archive`].
     ///
-    /// Adds nothing if `attempt` continues a failed change and the newest version is the state from before that change.
-    /// Retries would otherwise push that version out of the history.
+    /// Adds nothing if `attempt` retries a failed apply, and the newest version is the state from before the first
+    /// attempt. Otherwise, each retry would add a version, and eventually push that one out of the history.
     pub async fn archive_before(
         &self,
         attempt: &Attempt,

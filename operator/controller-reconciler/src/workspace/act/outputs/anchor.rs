@@ -23,8 +23,8 @@
 //! admission plugin `OwnerReferencesPermissionEnforcement`, such as OpenShift. There, only a client that may delete an
 //! object may change its owners, and a Workspace's ServiceAccount often may not.
 //!
-//! A *former anchor* is the anchor of another state that is the only owner left on an output object. A Workspace finds
-//! one if it uses the name of an output object that an earlier Workspace with another state has left behind.
+//! An output object can outlive its Workspace, with that Workspace's anchor as its only owner. A later Workspace with
+//! another state may then use the same name for its outputs. For the later Workspace, that owner is a *former anchor*.
 
 use std::fmt::Debug;
 
@@ -164,8 +164,11 @@ impl Anchor {
 
     /// Whether an existing output object was left behind by another state, so that this Workspace may adopt it.
     ///
-    /// That is so if a former anchor is the object's only owner, no Workspace uses the object or that anchor's state,
-    /// and no user has handed that state over to a future Workspace.
+    /// All of these must hold:
+    ///
+    /// - A former anchor is the object's only owner.
+    /// - No Workspace uses the object, or the state of the former anchor.
+    /// - No user has handed that state over to a future Workspace.
     pub(super) async fn is_abandoned(&self, object: &ObjectMeta) -> Result<bool, String> {
         let Some(former) = self.former_anchor(object) else {
             return Ok(false);
@@ -310,8 +313,10 @@ async fn has_next_user(context: &Context, observed: &Observed, slot: &Slot) -> R
 /// Whether the Workspace was deleted with `--cascade=orphan`.
 ///
 /// Such a deletion adds the finalizer `orphan`, but only until the garbage collector has removed the owner references
-/// to the Workspace. After that, the sign is a Run that has lost its owner. The output objects are no such sign: a
-/// foreground deletion also removes their reference to the Workspace, whereas it deletes the Runs.
+/// to the Workspace. After that, it is recognized by a Run that has lost its owner.
+///
+/// The output objects cannot be used for this test, because a foreground deletion also removes their reference to the
+/// Workspace. Runs can, because a foreground deletion deletes them.
 async fn is_orphaning(context: &Context, observed: &Observed) -> Result<bool, String> {
     let finalizers = observed.workspace.finalizers();
     if finalizers.iter().any(|name| name == "orphan") {

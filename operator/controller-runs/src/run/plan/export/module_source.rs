@@ -2,7 +2,7 @@
 
 use ashlar_controller_model::reporting::message::REDACTED;
 
-/// The query parameters of a module source that select its content.
+/// The query parameters of a module source that select its content. Any other parameter may be a credential.
 const SOURCE_PARAMETERS: [&str; 8] = [
     "archive", "checksum", "depth", "digest", "ref", "region", "tag", "version",
 ];

@@ -1,5 +1,8 @@
 //! Predicts how the apply of a preview's plan would change the outputs, and which of their strings it would
 //! withhold. Pure.
+//!
+//! A string is *withheld* from the status and from ConfigMaps if it may contain a secret, although its output is not
+//! declared sensitive.
 
 use std::collections::BTreeMap;
 
@@ -22,17 +25,19 @@ use crate::run::{
     plan::engine::Created,
 };
 
-/// The changed outputs, by name. `bound` describes the Workspace's own inputs, and `inputs` are those of the
-/// preview.
+/// The changed outputs, by name. A preview can run with other credentials than its Workspace: `inputs` are those that
+/// the preview used, and `bound` describes the Workspace's own.
 pub(super) fn of_preview(
     created: &Created,
     stored: &Recovered,
     inputs: &RunInputs,
     bound: &RunInputs,
 ) -> BTreeMap<String, PlannedOutput> {
+    // The secrets that have no sensitive mark, and so must be recognized by their text.
     let unmarked = || {
         let mut secrets = providers::of_run(&created.provider_arguments, inputs, &created.plan);
-        // With another identity, only the redactor knows the Workspace's credentials that are in the state.
+        // If the preview has other provider settings, `secrets` lacks the Workspace's own credentials. The state may
+        // contain those credentials, and only the redactor knows them.
         if inputs.settings != bound.settings {
             let known = inputs.redactor.secrets();
             secrets.extend(known.iter().map(|text| NamedSecret::new("", text)));
@@ -60,7 +65,8 @@ fn changed(guard: &OutputGuard<'_>, tree: Option<&Tree>) -> BTreeMap<String, Pla
         }
     }
 
-    // A plan omits the outputs that depend on a deferred change. Dependents wait for its last round.
+    // A plan omits the outputs that depend on a deferred change. They are reported as unknown, because dependent
+    // Workspaces wait until later plans have applied all deferred changes.
     for (name, declared) in tree.iter().flat_map(|tree| &tree.root().outputs) {
         if !plan.deferred.is_empty() && !plan.outputs.contains_key(name) {
             let unknown = OutputState {

@@ -58,7 +58,8 @@ fn own_slot(secret: &ObjectMeta) -> Option<Slot> {
 /// A state Secret whose name does not match its labels, such as a user's backup. Nothing locks or writes it.
 pub struct StateCopy {
     name: String,
-    /// The state whose chunks it may point to.
+    /// The state that this Secret's labels name. If that state is large, its data is in further Secrets, called
+    /// *chunks*, and this copy may refer to them.
     source: Slot,
     /// A valid state name derived from `name`, which identifies this copy when the caller chooses where to move it.
     alias: Slot,
@@ -109,15 +110,18 @@ impl StateCopy {
     }
 }
 
-/// Copies a state with its uncertain changes, and then deletes the original Secret. Returns false if either is locked.
-/// An unreadable state is copied unchanged. The target is left without a Lease.
+/// Copies a state with its *uncertain* changes, whose outcome an interrupted apply did not record, and then deletes the
+/// original Secret. Returns false if `from` or `to` is locked. An unreadable state is copied unchanged. The target is
+/// left without a Lease.
 ///
-/// It can be repeated after any interruption, provided that nothing else writes to `to` while the original exists.
+/// The move can be repeated after any interruption, provided that nothing else writes to `to` while the original
+/// exists.
 pub async fn move_state(client: &Client, presence: &Presence, from: &Slot, to: &Slot) -> Result<bool, Diags> {
     move_state_with_keys(client, presence, from, to, &SpareKeys::new()).await
 }
 
-/// Like [`move_state`]. An encrypted state also receives the `spare` keys that its key Secret no longer has.
+/// Like [`move_state`]. `spare` has earlier encryption keys. If the state is encrypted, those that its key Secret no
+/// longer has are copied too.
 pub async fn move_state_with_keys(
     client: &Client,
     presence: &Presence,
@@ -133,8 +137,8 @@ pub async fn move_state_with_keys(
         return Ok(true);
     }
 
-    // The lock has an expired holder. Take it over by the usual rules, and claim the Secrets so that they reject that
-    // holder's late writes.
+    // The lock has no live holder, but it may still name one that has expired. In that case, take the lock over, and
+    // claim the Secrets so that they reject late writes by that holder.
     if !is_unlocked(client, from).await? {
         let LockAttempt::Held(expired) = lock(client, presence, from, from.namespace()).await? else {
             return Ok(false);
@@ -211,8 +215,9 @@ async fn move_locked(
         return Ok(false);
     }
 
-    // Merging needs the state's own journal and unencrypted data. If it fails for any reason, an unchanged copy loses
-    // nothing.
+    // If possible, the journal is merged into the copied state. That is not done for a `StateCopy`, which has no
+    // journal of its own, or for an encrypted state. If the merge is skipped or fails, the data is copied unchanged,
+    // which loses nothing.
     let can_merge = !is_copy && key_reference(&original).is_none();
     let is_merged = can_merge && copy_merged(client, from, lock, &original).await.is_ok();
     if !is_merged {

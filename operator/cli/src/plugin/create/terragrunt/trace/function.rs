@@ -103,7 +103,7 @@ impl Tracer<'_> {
         value.or_else(|| default?.text.as_deref().map(str::to_owned))
     }
 
-    /// The tracked file that a command runs.
+    /// The script that a `run_cmd` call runs, if every reader of the repository can read that file.
     fn script(&self, arguments: &[Provenance], scope: &Scope) -> Option<PathBuf> {
         let words = arguments
             .iter()
@@ -157,7 +157,8 @@ impl Tracer<'_> {
                     .ancestors()
                     .skip(1)
                     .map(|parent| paths::join(parent, name));
-                // Without a fallback, the call fails, as reading a file that does not exist would.
+                // If no file is found and the call has no fallback argument, Terragrunt fails. The trace returns a path
+                // that does not exist instead, so that reading it fails too.
                 let fallback = texts
                     .get(1)
                     .map_or_else(|| paths::join(root, name), PathBuf::from);
@@ -191,8 +192,9 @@ fn between(from: &Path, to: &Path) -> Option<PathBuf> {
 
 /// The provenance of the first value that is available, as with `try`.
 ///
-/// A withheld attribute of the result is never optional. It may be unavailable here and still exist where Terragrunt usually
-/// runs, so the Workspace must ask for it.
+/// An attribute that has an origin may be secret, so its value is not printed. Such an attribute is never marked as
+/// optional. Even if it is missing on this machine, it may exist where Terragrunt usually runs, so the Workspace must
+/// ask for its value.
 pub(super) fn attempt(first: &Provenance, others: &[Provenance]) -> Provenance {
     let result = others
         .iter()
