@@ -10,7 +10,8 @@ use crate::{error::needs_role, plan};
 /// The limit for unpacking a check's output. The operator publishes up to 64 KiB, and escaping can turn one byte into six.
 const MAX_OUTPUT_BYTES: usize = 512 << 10;
 
-/// The results for the Workspace's plan with this digest. A status can also have those of an earlier plan.
+/// The results for the Workspace's plan with this digest. Results of an earlier plan, which can remain in the status,
+/// are left out.
 pub fn of_plan<'a>(workspace: &'a Workspace, digest: &str) -> Vec<&'a CheckResult> {
     StatusView::of(workspace).checks_of(digest).collect()
 }
@@ -32,8 +33,10 @@ pub fn has_pending(results: &[&CheckResult]) -> bool {
         .any(|result| Ruling::of_check(result) == Ruling::Pending)
 }
 
-/// Whether the current plan is waiting for the result of a check. This reads the obstacles, because `Ready` can have an
-/// unrelated reason while checks run, such as `PlanOnly`.
+/// Whether the current plan is waiting for the result of a check.
+///
+/// This reads the *obstacles*, which are all the reasons why the plan is not applied. The `Ready` condition shows only
+/// one reason, which can be an unrelated one such as `PlanOnly` while checks run.
 pub fn are_running(workspace: &Workspace) -> bool {
     let mut obstacles = StatusView::of(workspace).current_obstacles().iter();
     let awaits_check = obstacles
@@ -44,7 +47,8 @@ pub fn are_running(workspace: &Workspace) -> bool {
         && plan::current(workspace).is_ok_and(|plan| has_pending(&of_plan(workspace, &plan.digest)))
 }
 
-/// Names the attributes, and counts those that the status omits. The text is not escaped.
+/// Lists the changed attributes that are masked in a check's input, such as `a, b and 3 more`. The status has only the
+/// first names, so the rest are counted. The text is not escaped.
 pub fn describe_masked(masked: &MaskedAttributes) -> String {
     let names = masked.attributes.join(", ");
     let count = usize::try_from(masked.count).unwrap_or_default();

@@ -1,6 +1,9 @@
 //! Notifies subscribers of the Workspaces whose checks can advance.
 //!
-//! A timer fires once, and the call that it causes sets it again. An abandoned check therefore stops firing.
+//! Timers and readers are registered for a *scope*, which is a Workspace or one of its previews.
+//!
+//! A timer fires only once. The notified subscriber then advances the scope's checks, which sets the timer again if
+//! necessary. If no caller advances a check any more, its notifications therefore stop.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,8 +11,8 @@ use jiff::Timestamp;
 use parking_lot::Mutex;
 use tokio::sync::broadcast;
 
-/// The capacity of the channel. It is large, because the edit of one policy file notifies every Workspace that waits with a
-/// checked plan.
+/// The capacity of the channel. It is large, because many checks can read the same ConfigMap or Secret. One edit of
+/// that object then notifies all of their Workspaces.
 const CAPACITY: usize = 8192;
 
 /// A namespace and a name.
@@ -19,7 +22,8 @@ pub(crate) struct Triggers {
     sender: broadcast::Sender<Workspace>,
     /// When to notify which Workspace, by the ID of the scope.
     timers: Mutex<BTreeMap<String, (Timestamp, Workspace)>>,
-    /// The Workspace to notify when a ConfigMap or Secret changes, by the ID of the scope and the name of that object.
+    /// The Workspace to notify when a *source* changes, which is a ConfigMap or Secret that a check reads. The key is
+    /// the ID of the scope and the name of the source.
     readers: Mutex<BTreeMap<(String, String), Workspace>>,
 }
 
@@ -62,8 +66,7 @@ impl Triggers {
             .insert((scope_id.to_owned(), source.to_owned()), workspace);
     }
 
-    /// Notifies the Workspaces whose checks read the ConfigMap or Secret `name`. `None` means that any of
-    /// them may have changed.
+    /// Notifies the Workspaces whose checks read the source `name`. `None` means that any source may have changed.
     pub(crate) fn source_changed(&self, name: Option<&str>) {
         let readers = self.readers.lock();
         let affected = readers

@@ -111,7 +111,8 @@ impl From<S3Backend> for S3Storage {
 }
 
 impl S3Storage {
-    /// The key of a workspace's state. As in Terraform, it is normalized like a relative path, except for `default`.
+    /// The key of a workspace's state. As in Terraform, the `default` workspace uses the configured key unchanged. For
+    /// any other workspace, the key is `PREFIX/WORKSPACE/KEY`, normalized like a relative path.
     pub fn object_name(&self, workspace: &str) -> String {
         let key = &self.backend.key;
         match (workspace, &*self.backend.workspace_key_prefix) {

@@ -3,8 +3,10 @@
 //! For example, a Kubernetes provider may take its host from a cluster that the apply updates, and its token from a
 //! data source. The host is final only after the update. The token must be the *renewed* one, which the apply read
 //! again before its first change (see `mod.rs`). The *late table* is a separate [`Engine`] that combines both: the
-//! applied values of resources, and the renewed values of data sources. The preflight's `Supervisor` fills it just
-//! before the step that configures such a provider, or that opens an ephemeral resource with renewed values.
+//! applied values of resources, and the renewed values of data sources.
+//!
+//! `Supervisor`, in the `preflight` module, fills the late table on demand. It does so just before a step configures
+//! such a provider, and just before a step opens an ephemeral resource that uses renewed values.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -58,7 +60,8 @@ impl<'r, 'a> LateValues<'r, 'a> {
                     if matches!(node, Node::Provider(_)) || !visited.insert(node) {
                         continue;
                     }
-                    // A resource already has its value, so it needs only the instances of its module.
+                    // A resource is not evaluated again: `set_resource` copies its value. Its only required dependency
+                    // is therefore the module call, which creates the module instances that hold the value.
                     let is_needed = |dependency: &&Node| {
                         !matches!(node, Node::Resource(_)) || matches!(dependency, Node::Call(_))
                     };
@@ -85,16 +88,18 @@ impl<'r, 'a> LateValues<'r, 'a> {
         nodes::arguments(self.engine, config).await
     }
 
-    /// Gives a resource its applied value, in which renewed instances replace the planned ones.
+    /// Copies a resource's value from the apply's engine to the late table. Instances that were renewed get their
+    /// renewed values instead.
     ///
-    /// A resource that is only partly applied gets no value. References to its finished instances resolve without one.
+    /// A resource that is only partly applied has no value as a whole yet, and is skipped. References to its finished
+    /// instances do not need that value.
     fn set_resource(&self, resource: &ConfigResource, state: &State) -> Result<(), Diags> {
         let Some(config) = self.engine.tree.resource(resource) else {
             return Ok(());
         };
         for (module, address) in self.engine.values.resource_addresses(resource) {
-            let applied = self.applied.values.instance(&address.module);
-            let Some(applied) = applied
+            let applied_module = self.applied.values.instance(&address.module);
+            let Some(applied) = applied_module
                 .as_ref()
                 .and_then(|module| module.resource(&address.resource))
             else {

@@ -115,8 +115,8 @@ impl EchoGuard {
         let mut without_echo = before.clone();
         without_echo.local_modes.remove(LocalModes::ECHO);
 
-        // SIGINT must restore the terminal. Installing a handler disables the default action for good, so the handler
-        // also has to exit, until `delegate_interrupts` is called.
+        // On SIGINT, a handler must restore the terminal. Installing it permanently disables the default action, which
+        // ends the process. The handler therefore exits itself, unless `delegate_interrupts` has been called.
         HANDLER.call_once(|| {
             tokio::spawn(async {
                 while tokio::signal::ctrl_c().await.is_ok() {

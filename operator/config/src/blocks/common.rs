@@ -127,6 +127,7 @@ fn merge_escaped(mut body: Body, escapes: Vec<Block>, diags: &mut Diags) -> Body
     }
 
     body.blocks.extend(block.body.blocks);
+    // A body in JSON syntax keeps its content in `unread` until it is decoded, so that content is merged too.
     match (&mut body.unread, block.body.unread) {
         (Some(unread), Some(escaped)) => unread.append(*escaped),
         (Some(_), None) => {}

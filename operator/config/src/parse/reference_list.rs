@@ -24,8 +24,9 @@ pub(crate) struct ReferenceList {
 impl ReferenceList {
     /// Returns the entries of a list, and reports their errors.
     ///
-    /// The result ends before the first entry that has a syntax error, or with the first entry that breaks the rules. As
-    /// in Terraform, only syntax errors are reported for the entries after that.
+    /// The result stops at the first invalid entry. It excludes that entry if the entry has a syntax error, and
+    /// includes it if the entry only breaks the rules of this list. As in Terraform, later entries are checked only
+    /// for syntax errors.
     pub(crate) fn read(&self, list: &Expr, diags: &mut Diags) -> Vec<Expr> {
         let items = static_expr::list_items(list, diags);
         let parsed: Vec<_> = items.iter().map(static_expr::parse_json_string).collect();

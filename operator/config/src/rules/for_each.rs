@@ -1,8 +1,10 @@
 //! The requirements on a `for_each` value.
 //!
-//! Loading checks the `for_each` of `provider` blocks with this, and validation that of resources, actions and module
-//! calls. The elements become instance keys, which are displayed and stored. The value must therefore be a map or a set
-//! of strings, and must not be sensitive or ephemeral.
+//! The elements become instance keys, which are displayed and stored. The value must therefore be a map or a set of
+//! strings, and must not be sensitive or ephemeral.
+//!
+//! A `provider` block is checked while the configuration is loaded. Resources, actions and module calls are checked
+//! during validation.
 //!
 //! Behavior reference: Terraform `eval_for_each.go`.
 

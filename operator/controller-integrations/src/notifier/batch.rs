@@ -3,9 +3,9 @@
 //! One commit can affect hundreds of Workspaces, and a message for each would flood the channel. Messages with the same
 //! event in one *wave* (the Workspaces that work on one change, see `waves`) therefore form a *group*.
 //!
-//! The message of a group's first Workspace is sent immediately. The other messages are *held* in the outbox, and sent
-//! as one summary when the wave ends or *stalls*, which means that no further Workspace has joined the group for some
-//! time.
+//! The message of a group's first Workspace is sent immediately. The other messages are *held* in the *outbox*, the
+//! queue in the Notifier's status. They are *released*, and sent as one summary, when the wave ends or the group
+//! *stalls*. A group stalls if no further Workspace has joined it for some time.
 //!
 //! The groups are not stored, so a restart can change how messages are combined, but cannot lose or repeat a message.
 
@@ -40,11 +40,12 @@ struct Group {
 #[derive(Default)]
 pub(super) struct Batcher {
     waves: Waves,
-    /// The group of each queued message, by message ID. A reminder has no group.
+    /// The group of each queued message, by message ID. A reminder that a plan still awaits approval has no group.
     groups: BTreeMap<String, Group>,
-    /// The name of the first Workspace of each group. `None` if an earlier task has already reported that Workspace.
+    /// The name of the first Workspace of each group. `None` if that Workspace was reported before this task started.
     first: BTreeMap<Group, Option<String>>,
-    /// When each Workspace first had the event of a group. A repetition does not extend the wait.
+    /// When each Workspace joined each group, which is the time of its first message there. Further messages of the
+    /// same Workspace do not make the group wait longer.
     joined: BTreeMap<(Group, String), Timestamp>,
     /// The groups whose messages are not sent yet.
     held: BTreeSet<Group>,
@@ -53,8 +54,8 @@ pub(super) struct Batcher {
 impl Batcher {
     /// Decides which groups are held. Returns when to observe again.
     ///
-    /// The first `stored` messages of `outbox` were queued before this observation. `expected` names the Workspaces
-    /// that will have a message when the grace period of their failure ends.
+    /// The first `stored` messages of `outbox` were queued before this observation. A failure is reported only after a
+    /// grace period, and `expected` names the Workspaces that have failed but are still in that period.
     pub(super) fn observe(
         &mut self,
         outbox: &[Notification],
@@ -70,7 +71,7 @@ impl Batcher {
         self.waves.observe(workspaces, &reporting, expected, now);
         let members = self.assign_groups(outbox);
 
-        // Forget the waves that have ended.
+        // Forget the waves that have ended. Only a wave that is still in progress has a remainder.
         let remainders = self.waves.remainders();
         self.first.retain(|group, _| remainders.contains_key(&group.wave));
         self.joined
@@ -128,8 +129,8 @@ impl Batcher {
     /// being retried. The first call for a group records which Workspace is its first.
     fn is_urgent(&mut self, group: Group, messages: &[&Notification], stored: &[Notification]) -> bool {
         let first = self.first.entry(group).or_insert_with(|| match messages {
-            // Several messages of a group that is new to this task were already queued. An earlier task held them, so
-            // it has already reported the first Workspace.
+            // This task sees the group for the first time, but at least two of its messages were already queued. An
+            // earlier task must have held them, which it does only after reporting the group's first Workspace.
             [_, second, ..] if stored.contains(second) => None,
             _ => messages.first().map(|message| message.workspace.clone()),
         });
@@ -165,7 +166,8 @@ impl Batcher {
             }
         }
 
-        // The request has every released message with the event of `first`, unless that would change such an order.
+        // The request has every released message with the same event as `first`. The group of `first` counts as
+        // released. A message is left out if it overrides an earlier message that stays in the outbox.
         let mut batch = BTreeSet::new();
         let mut skipped = BTreeSet::new();
         for message in outbox {
@@ -185,7 +187,8 @@ impl Batcher {
     }
 }
 
-/// When a group stops waiting, unless another Workspace joins it. A slow wave, or one with much work left, gets more time.
+/// The time at which a group stalls, unless another Workspace joins it first. `times` has the time at which each
+/// Workspace joined. The group waits longer if its wave has been slow so far, or has many Workspaces still working.
 fn stall_time(wave: Wave, remainder: &Remainder, times: &[Timestamp]) -> Timestamp {
     let latest = times.iter().copied().max().unwrap_or(wave);
     let began = times.iter().copied().fold(wave, Timestamp::min);

@@ -1,8 +1,9 @@
 //! Reads a Notifier and its inputs, writes its status, and sends its requests.
 //!
 //! [`Worker::update`] runs whenever an input changes or a timer is due. The `Tracker` queues messages in the status,
-//! and the `Sender` *claims* the next ones by marking them with this task's ID. An *attempt*, which is one HTTP
-//! request, starts only after that claim is stored, so that no other replica sends the same messages meanwhile.
+//! in a list called the *outbox*. The `Sender` *claims* the next messages by marking them with this task's ID. An
+//! *attempt*, which is one HTTP request, starts only after that claim is stored, so that no other replica sends the
+//! same messages meanwhile.
 
 use std::{collections::BTreeSet, future::pending, sync::Arc, time::Duration};
 
@@ -38,7 +39,8 @@ const READ_RETRY_DELAY: Duration = Duration::from_secs(5);
 /// How long a stopping task tries to record its last attempt.
 const STOP_TIMEOUT: Duration = Duration::from_secs(120);
 const STOP_RETRY_DELAY: Duration = Duration::from_millis(500);
-/// The body is ignored, but a response above the limit would make a delivery look like a failure.
+/// The size limit of a response. It is generous although the body is ignored, because a larger response is an error
+/// and would make a successful delivery look like a failure.
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
 
 pub(super) struct Worker<'a> {
@@ -53,7 +55,8 @@ pub(super) struct Worker<'a> {
     /// Whether [`Self::stop`] must write the status, to record an attempt's outcome or to release an unused claim on a
     /// message. It is set before a claim is written, because a write that fails can still take effect.
     has_open_attempt: bool,
-    /// The Secret of the last attempt, or the one with which the task started.
+    /// The Secret of the last attempt, or the one with which the task started. If the current Secret differs, a failed
+    /// message is retried immediately.
     used_secret: Option<ObjectData>,
 }
 
@@ -63,7 +66,8 @@ impl<'a> Worker<'a> {
         let used_secret = read_secret(task, &spec).await.ok();
         let now = ashlar_clock::now();
         let created_at = metadata.creation_timestamp.map_or(now, |time| time.0);
-        // A restarted container has the same replica ID, but does not know how its predecessor's attempt ended.
+        // A restarted container has the same replica ID, but does not know how the attempt before the restart ended.
+        // The ID includes the time, so that this task does not mistake the claim of that attempt for its own.
         let id = format!("{}/{}", task.context().options.replica, now.as_microsecond());
         Self {
             task,
@@ -108,8 +112,8 @@ impl<'a> Worker<'a> {
 
         let destination = self.destination(&secret);
         let refreshed = self.selection.refresh(self.task, &status.workspaces).await;
-        // A chat message is not sent while the Workspaces are unreadable, because only they show whether the message is
-        // outdated or belongs in a summary.
+        // The current Workspaces are needed to decide whether a chat message is outdated, or should be combined with
+        // others into a summary. While they are unreadable, only a Notifier of type `Webhook` therefore sends.
         let can_send = destination.is_ok() && (refreshed.is_ok() || self.spec.ty == NotifierType::Webhook);
         let now = ashlar_clock::now();
         let (observe_at, selection_problem) = match refreshed {
@@ -186,8 +190,8 @@ impl<'a> Worker<'a> {
         })
     }
 
-    /// Queues the messages of the Workspaces' transitions. Returns when the next message is due, and a problem if too many
-    /// Workspaces are selected to report them all.
+    /// Queues a message for each reportable change in the Workspaces. Returns the time at which the next message is
+    /// due. Also returns a problem if the Notifier selects more Workspaces than it can report.
     fn observe(
         &mut self,
         status: &mut NotifierStatus,

@@ -1,12 +1,13 @@
-//! Resets the outdated entries of a change, and makes dependents wait for their upstream previews. Pure.
+//! Resets the outdated previews of a proposed change, and makes previews wait for the outputs that they need. Pure.
 //!
-//! A [`Listing`] names the Workspaces that a change could affect, and has the inputs from which their
-//! entries must be computed.
+//! A *change* is a proposal such as a pull request. Its status has one *entry* for each Workspace, which records that
+//! Workspace's preview. The *basis* of an entry holds hashes of the preview's inputs.
 //!
-//! An *entry* is the preview of one proposed change for one Workspace, in the change's status. It is outdated if its
-//! *basis*, which holds hashes of its inputs, differs from the expected one. A *dependent* reads the outputs of an
-//! *upstream* Workspace, so its inputs include a [`Supply`]: the current outputs, or those that the upstream's preview
-//! has planned.
+//! A [`Listing`] names the Workspaces that a change could affect, and determines the expected basis of each entry. An
+//! entry with another basis is outdated.
+//!
+//! A *dependent* reads the outputs of an *upstream* Workspace. The dependent's inputs therefore include a [`Supply`]:
+//! the current outputs, or the outputs that the upstream's preview has planned.
 
 use std::collections::BTreeMap;
 
@@ -27,11 +28,11 @@ pub(crate) struct WorkspaceBasis {
     pub(crate) files: ShortHash,
     /// A hash of the inputs that determine the plan for those files.
     pub(crate) plan: ShortHash,
-    /// The start of the commit that the Workspace has fetched.
+    /// The first characters of the hash of the commit that the Workspace has fetched.
     pub(crate) commit: String,
 }
 
-/// What the entries of one change must describe.
+/// The current inputs of all previews of one change.
 pub(crate) struct Listing<'a> {
     /// Identifies the content of the change.
     pub(crate) change: ShortHash,
@@ -39,6 +40,7 @@ pub(crate) struct Listing<'a> {
     pub(crate) pause: Option<&'static str>,
     /// The basis of each Workspace that the change could affect, by name.
     pub(crate) bases: BTreeMap<&'a str, &'a WorkspaceBasis>,
+    /// Which of these Workspaces read the outputs of which others.
     pub(crate) chain: Chain,
 }
 
@@ -66,8 +68,9 @@ impl Listing<'_> {
         outputs: &OutputCache,
         decided: DecidedPlans<'_>,
     ) {
-        // The loop repeats only after it has invalidated a finished upstream preview, which the next round makes pending. A
-        // pending preview has no outputs to lose, so the loop ends.
+        // Planned outputs are cached only in memory, so a restart loses them. If a dependent still needs lost outputs,
+        // the loop invalidates the upstream preview, and the next iteration makes that preview pending. No dependent
+        // expects outputs from a pending preview, so the loop ends.
         loop {
             for entry in entries.iter_mut() {
                 if !self.chain.is_dependent(&entry.name) {
@@ -126,8 +129,8 @@ impl Listing<'_> {
         if !expected.is_met_by(entry) {
             entry::reset(entry, &expected, decided);
         } else if matches!(supply, Supply::Pending | Supply::Missing(_)) {
-            // `Pending` and `Missing` result in the same hash, so a current entry may still describe the other of the two.
-            // Clear its caveat and message, which the code below sets again if they apply.
+            // `Pending` and `Missing` have the same hash, so a switch between them does not make the entry outdated.
+            // Clear the message and the caveats, which are stored in the basis. The code below sets those that apply.
             entry.basis = expected.to_string();
             entry::resume(entry);
         } else {

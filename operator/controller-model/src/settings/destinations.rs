@@ -2,9 +2,12 @@
 //! determine where a provider acts.
 //!
 //! The content of a Secret may rotate while a plan waits for its apply, but a new content must not redirect the changes.
-//! An approval therefore binds the destinations inside Secrets, such as the host in a database URL, but not the password.
+//! An approval therefore covers the destinations inside Secrets. In a database URL, for example, a new host invalidates
+//! the approval, but a new password does not.
 //!
-//! A *location* is a destination other than a role. Two identities can reach the same location with different roles.
+//! A destination is either a *role*, which selects permissions, or a *location*, such as a host, region or account. A
+//! preview can use another *identity* (set of credentials) than its Workspace does. The two identities may have
+//! different roles, so only their locations are compared.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +21,8 @@ use crate::settings::{
     inputs::{EnvVar, RunInputs},
 };
 
-/// The hashes of one run's destinations. They reveal no values, so a preview receives those of its Workspace.
+/// The hashes of one run's destinations. The hashes reveal no values, so a preview can safely receive the hashes of its
+/// Workspace.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Destinations {
     /// For each environment variable or file from a Secret that contains destinations, one hash of them. The key is a
@@ -97,8 +101,10 @@ impl Destinations {
 
     /// The names of the environment variables and files in which `self` and `other` have different locations.
     ///
-    /// The files of two identities can have different fields, so only the fields that both have are compared. If only
-    /// one side has any location under a name, that is a difference only if the name itself denotes a location.
+    /// The files of two identities can have different fields, so only the fields that both have are compared.
+    ///
+    /// A variable or file may also have locations on only one side. That counts as a difference only if its name
+    /// denotes a location, as `AWS_REGION` does.
     pub fn other_locations<'a>(&'a self, other: &'a Self) -> Vec<&'a str> {
         let differs = |name: &&String| match self.locations.get(*name).zip(other.locations.get(*name)) {
             Some((own, theirs)) => own

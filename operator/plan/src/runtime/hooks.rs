@@ -22,9 +22,9 @@ pub trait Hooks: Sync {
     /// Whether to create a read-only plan, which only reads the objects to import into the targeted addresses. The
     /// caller must not apply such a plan.
     ///
-    /// The plan has no changes and no root outputs. Other managed instances have their stored values, or are unknown if
-    /// the state lacks them. Moves outside the targets are allowed, but an import that would prevent a move is an
-    /// error.
+    /// The plan has no changes and no root outputs. A managed instance that is not imported has its stored value, or is
+    /// unknown if the state lacks it. Unlike in other targeted plans, a `moved` block may affect addresses outside the
+    /// targets. It is still an error if an import would prevent such a move.
     fn only_reads(&self) -> bool {
         false
     }
@@ -38,14 +38,14 @@ pub trait Hooks: Sync {
     /// scope, such as a destroy, or if the plan fails before it builds the graph.
     fn refresh_finished(&self, _report: RefreshReport) {}
 
-    /// Whether to ignore `prevent_destroy`, because the run uses an older configuration and the current one no longer
-    /// sets it.
+    /// Whether to ignore `prevent_destroy`. A caller needs this to destroy with an older configuration, after a user
+    /// has removed `prevent_destroy` from the current one.
     fn ignores_prevent_destroy(&self) -> bool {
         false
     }
 
-    /// Whether a destroy ignores `import` blocks after static validation. Otherwise its refresh evaluates them and
-    /// reports their errors, although it imports nothing.
+    /// Whether a destroy ignores `import` blocks after static validation. If false, the refresh before the destroy
+    /// evaluates those blocks and reports their errors, although nothing is imported.
     fn destroy_ignores_imports(&self) -> bool {
         false
     }
@@ -65,8 +65,8 @@ pub trait Hooks: Sync {
     /// Ignored arguments have their prior values.
     fn change_planned(&self, _address: &ResourceInstance, _arguments: &Value) {}
 
-    /// Receives the results of a planning walk. If a plan needs several walks, this is called for each, and the plan is
-    /// built from the last.
+    /// Receives the results of a planning *walk*, which is one pass over the dependency graph. If a plan needs several
+    /// walks, this is called for each, and the plan is built from the last.
     fn walk_finished(&self, _walk: &FinishedWalk<'_, '_>) {}
 }
 
@@ -99,8 +99,9 @@ pub enum RefreshScope {
     /// Terraform's `-minimal-refresh`: the objects that the plan updates, replaces, imports or upgrades to a newer
     /// schema. A destroy is planned with refreshing turned off, and a refresh-only plan reads every object.
     Changed,
-    /// Also the objects that the plan deletes or moves, and those that any change refers to, directly or indirectly.
-    /// It includes all objects of local providers. A destroy or a refresh-only plan reads every object.
+    /// The objects of `Changed`, the objects that the plan deletes or moves, and those that any change refers to,
+    /// directly or indirectly. It also includes all objects of the providers `archive`, `local`, `time` and `tls`,
+    /// which detect changes only during a read. A destroy or a refresh-only plan reads every object.
     Referenced,
 }
 
@@ -112,8 +113,9 @@ pub struct RefreshReport {
     pub read: usize,
     /// Whether the caller must discard the plan and its diagnostics, and plan again with [`RefreshScope::All`].
     ///
-    /// This is the case if an object is missing or has drifted, if a change is deferred, and after an error, which an
-    /// outdated value may have caused. An object has not drifted if it needs no change before or after the read.
+    /// This is the case if an object is missing or has drifted, or if a change is deferred. It is also the case after
+    /// an error, because the outdated value of an unread object may have caused the error. An object does not count as
+    /// drifted if it needs no change, neither with its stored values nor with the values that were read.
     pub needs_full_plan: bool,
 }
 

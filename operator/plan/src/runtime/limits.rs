@@ -77,6 +77,7 @@ impl ModuleValues<'_> {
 
     /// Charges for memory that is allocated outside expressions.
     pub(crate) fn charge_memory(&self, bytes: u64, span: Span) -> Result<(), Diags> {
+        // The result of `grant` is ignored, because `Budget::check` reports an exceeded limit.
         self.scope()
             .caps()
             .grant(usize::try_from(bytes).unwrap_or(usize::MAX));
@@ -86,6 +87,7 @@ impl ModuleValues<'_> {
     /// Charges for the parts of a value that a type conversion has copied. The charge lasts as long as the value is in
     /// use.
     pub(crate) fn charge_copy(&self, value: &Value, span: Span) -> Result<(), Diags> {
+        // `reservations` collects the memory that is charged from here on, and `assign` ties that memory to `value`.
         let budget = self.scope().caps().budget();
         let reservations = budget.as_deref().map(Budget::reservations);
         let result = self.charge_memory(value.own_size(), span);
@@ -122,8 +124,11 @@ fn instance_count(expansion: &Expansion) -> u64 {
     }
 }
 
-/// The size of a block's arguments. Null arguments do not count, unless their type is dynamic: the schema determines how
-/// many an instance has, so the limit on instances already bounds their total size.
+/// The size of a block's arguments.
+///
+/// A null argument normally does not count. The schema fixes the number of arguments, so the limit on instances already
+/// bounds the total size of the nulls. An argument with a dynamic type always counts, because its value is encoded
+/// together with its actual type, which can be large.
 pub(super) fn arguments_size(object: &Value, schema: &Block) -> u64 {
     let has_dynamic_type = |name: &str| {
         let ty = schema.attributes.get(name).map(|attribute| &attribute.ty);

@@ -22,8 +22,10 @@ pub struct Evaluated {
     pub diags: Diags,
 }
 
-/// Checks an output's preconditions and, unless they cause an error, evaluates it. Apply may supply the `known` value
-/// from the plan. `severity` applies to failed preconditions.
+/// Checks an output's preconditions and, unless they cause an error, evaluates the output.
+///
+/// During an apply, `known` can hold the planned value, which is then used instead of evaluating the expression. A
+/// failed precondition is reported with `severity`. The returned `Check` is `None` if there are no preconditions.
 pub fn evaluate_output(
     module: &ModuleValues<'_>,
     name: &Arc<str>,

@@ -1,8 +1,12 @@
 //! Lets the supervisor kill all of its descendants with one system call (Linux 6.12 or newer).
 //!
-//! A thread in a Landlock domain with a signal scope can signal only the processes in that domain and in nested ones,
-//! which are exactly the processes that it started afterwards. `kill(-1)` then reaches all of those and no other. The
-//! kernel excludes forks for the duration of that call, and a process with a pending `SIGKILL` cannot complete a fork.
+//! The *supervisor* is the process between the operator and a sandboxed program. Its thread enters a Landlock domain
+//! with a *signal scope*, and can then signal only the processes in that domain and in nested domains. These are
+//! exactly the processes that the thread starts afterwards, and their descendants. `kill(-1)` therefore reaches all of
+//! them, and no other process.
+//!
+//! No descendant can escape by forking. The kernel blocks forks for the duration of that call, and a process with a
+//! pending `SIGKILL` cannot complete a fork.
 
 use std::marker::PhantomData;
 
@@ -47,7 +51,8 @@ fn restrict() -> Result<(), Failure> {
     Ruleset::default()
         .set_compatibility(CompatLevel::HardRequirement)
         .scope(Scope::Signal)?
-        // Once a nested domain restricts files, renaming across directories needs a rule in every enclosing domain.
+        // The sandboxed program runs in a nested domain that restricts file access. Landlock then denies renames across
+        // directories (`Refer`) unless every enclosing domain allows them too, so this domain allows them everywhere.
         .handle_access(AccessFs::Refer)?
         .create()?
         .add_rule(PathBeneath::new(root, AccessFs::Refer))?

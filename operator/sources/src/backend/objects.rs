@@ -15,7 +15,8 @@ use crate::{
     limits::format_bytes,
 };
 
-/// How often a write is attempted while its precondition fails although the content is unchanged.
+/// The maximum number of attempts for one write. A service can reject the precondition of a write although the object's
+/// content is unchanged, for example because only its ETag has changed. The write is then repeated.
 const MAX_WRITES: usize = 3;
 
 /// A state as it is stored. `Debug` omits the content.

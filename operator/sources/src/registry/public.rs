@@ -27,8 +27,9 @@ impl PublicRegistry {
 
     /// The host to query for an address on `host`.
     ///
-    /// A `host` block in the CLI configuration can point the default host to a mirror. That mirror stays in effect unless
-    /// the selected registry has a `host` block too.
+    /// The selected registry, `self`, normally replaces the default host. However, a `host` block in the CLI
+    /// configuration can point the default host to a mirror. The default host is then not replaced, so that the mirror
+    /// is still used. If the selected registry has a `host` block too, the selected registry wins.
     pub(crate) fn resolve<'a>(self, host: &'a str, keyring: &Keyring) -> &'a str {
         let is_mirrored =
             keyring.configured_services(host).is_some() && keyring.configured_services(self.host()).is_none();

@@ -37,8 +37,9 @@ pub(super) enum Action {
     /// The member already has the target type.
     Keep,
     Convert(Plan),
-    /// The member is an optional attribute that the source lacks, or to which a map's elements cannot convert. The
-    /// conversion fails if the value has it.
+    /// The member is an optional attribute that must be absent from the value, or the conversion fails. Either the
+    /// source is an object type without that attribute, or it is a map whose elements cannot convert to the
+    /// attribute's type.
     Reject,
 }
 
@@ -106,7 +107,8 @@ pub(super) fn plan(from: &Type, to: &Type, safety: Safety) -> Option<Plan> {
             let sources = member_types(from);
             let element = element_type(from, &sources, element, safety)?;
             let nested = element.is_collection() || matches!(element, Type::Object(_));
-            // If the element type contains `any`, the converted elements can have different types. These cases unify them.
+            // If the element type contains `any`, the converted elements can have different types, but a collection
+            // needs a single one. In the following cases, the elements are therefore unified after their conversion.
             reunify = match (from, to, nested) {
                 (Type::Tuple(_), Type::List(_), _) | (Type::Object(_), _, true) => Some(Safety::Unsafe),
                 (Type::Map(_), _, true) => Some(Safety::Safe),

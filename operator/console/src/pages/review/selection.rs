@@ -13,8 +13,8 @@ use super::rows::Row;
 use crate::pages::{layout::link, paging::Page};
 
 const PAGE_SIZE: usize = 50;
-/// The number of members that the groups on one page list in total, which bounds the page's size. Each group links to the
-/// rest of its members.
+/// The maximum number of members that one page lists, summed over its groups. This bounds the page's size. A group with
+/// more members than it can list has a link to the rest.
 const MAX_MEMBERS_PER_PAGE: usize = 150;
 const MAX_MEMBERS_PER_GROUP: usize = 10;
 const MAX_MODULE_BYTES: usize = 500;
@@ -37,9 +37,9 @@ pub(in crate::pages) struct ReviewQuery {
     pub(super) module: String,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(super) cause: String,
-    /// The position of one group, whose members each get a row.
+    /// The position of a group. If set, only that group is shown, with one row for each member.
     pub(super) group: Option<usize>,
-    /// The position of one entry, for its text.
+    /// The position of the entry whose diff text is requested.
     pub(super) entry: Option<usize>,
     #[serde(skip_serializing)]
     pub(super) page: usize,
@@ -76,8 +76,9 @@ pub(super) struct Selection<'a> {
     pub(super) count: usize,
     /// The number of members that each group lists.
     pub(super) listed_members: usize,
-    /// The counts of the whole plan, whatever the filters.
+    /// The number of changes with each action in the whole plan, regardless of the filters.
     pub(super) actions: BTreeMap<Action, usize>,
+    /// The modules that the module filter offers.
     pub(super) modules: BTreeSet<&'a str>,
     /// The causes that occur in the plan, each as its ID in the query string and its display label.
     pub(super) causes: BTreeSet<(&'static str, &'static str)>,

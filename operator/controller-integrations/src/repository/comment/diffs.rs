@@ -14,13 +14,16 @@ use super::{
     rows::Row,
 };
 
-/// The least space that a diff gets. Less would show hardly any resource, so fewer diffs are shown instead.
+/// The minimum space for one diff. A smaller section would show hardly any resource, so if the space does not suffice
+/// for all diffs, some are left out.
 const MIN_SHARE_BYTES: usize = 1500;
 /// Bytes reserved for the Markdown code fence and the note about omitted blocks, excluding the note's command.
 const OVERHEAD_BYTES: usize = 300;
 
-/// Renders one section for each set of Workspaces with the same diff. Returns at most `budget` bytes, if that is at least
-/// [`NOTICE_BYTES`].
+/// Renders one section for each set of Workspaces with the same diff. `extracts` has the diff of each Workspace, and
+/// `rows` has the changes that the comment summarizes.
+///
+/// The result has at most `budget` bytes, provided that `budget` is at least [`NOTICE_BYTES`].
 pub(super) fn render(
     entries: &[&WorkspacePreview],
     extracts: &Extracts,
@@ -39,7 +42,8 @@ pub(super) fn render(
         .filter_map(|entry| Some((&extracts.get(&entry.name)?.fingerprint, *entry)));
     let mut sets: Vec<_> = combine(available).into_iter().map(|(_, set)| set).collect();
 
-    // The diffs with outliers come first, so that they are the last to be dropped.
+    // An *outlier* is a change that differs from the changes of most other instances of its block. The diffs with
+    // outliers come first, so that they are the last to be dropped.
     let outliers = rows.iter().filter(|row| row.is_outlier);
     let unusual: BTreeSet<_> = outliers.flat_map(|row| row.workspaces.iter().copied()).collect();
     sets.sort_by_key(|set| !unusual.contains(set[0].name.as_str()));
@@ -63,7 +67,8 @@ pub(super) fn render(
     sections.concat()
 }
 
-/// The diff of the first of several Workspaces with the same changes. Returns `None` if not even an empty section fits.
+/// Renders the section for a `set` of Workspaces with the same changes. It shows the diff of the first Workspace, and
+/// names the others. Returns `None` if not even an empty section fits.
 fn section(
     set: &[&WorkspacePreview],
     diff: &Selection,
@@ -101,7 +106,7 @@ fn section(
     Some(text)
 }
 
-/// Counts the omitted blocks in words.
+/// Describes the parts of a diff that were omitted, such as `2 resource changes, 1 other section`.
 fn describe(omitted: &BTreeMap<Kind, usize>) -> String {
     let mut counts = BTreeMap::<Kind, usize>::new();
     for (kind, number) in omitted {

@@ -1,4 +1,7 @@
 //! Downloads a pull request and its target branch, and merges them. Workspaces with the same source share the work.
+//!
+//! The *head* is the latest commit of the pull request. The *merge base* is the common ancestor of the head and the
+//! target branch. The two *sides* of the merge are the head and the target branch.
 
 use std::sync::Arc;
 
@@ -28,7 +31,7 @@ pub(super) struct TreeRequest {
 }
 
 pub(super) struct Trees {
-    /// The target branch.
+    /// The files of the target branch. For the merge base, see `ancestor`.
     pub(super) base: Content,
     pub(super) merged: Content,
     /// The merge base. `None` if there is none, or if it is the target branch's commit.
@@ -39,13 +42,15 @@ pub(super) struct Trees {
 }
 
 impl Trees {
-    /// Whether Git may merge a conflict into another path. Any other conflict shows as a difference between `base` and `merged`.
+    /// Whether a conflicting file may have been renamed. Git would then merge the changes into the new path, and
+    /// comparing `base` with `merged` could miss them. That comparison does reveal every other conflict.
     pub(super) fn may_have_moved_conflict(&self) -> bool {
         self.conflicts.iter().any(|conflict| conflict.may_be_moved)
     }
 }
 
-/// A path that both sides changed, and for which `merged` has the head's version. Git may still be able to merge it.
+/// A path that both sides changed, and that Ashlar could not merge. `merged` has the head's version of the path. Git
+/// merges more cases than Ashlar does, so the real merge may still succeed.
 #[derive(Clone)]
 pub(super) struct Conflict {
     path: String,
@@ -53,7 +58,10 @@ pub(super) struct Conflict {
     may_be_moved: bool,
 }
 
-/// A conflict whose merge may change a Workspace's files. `uses_new_file` is set if the merge base lacks one of them.
+/// Returns the path of the first conflict whose real merge may change a Workspace's files.
+///
+/// `uses_new_file` is set if the Workspace uses a file that the merge base lacks. Such a file may be a conflicting file
+/// under a new name.
 pub(super) fn relevant_conflict(
     conflicts: &[Conflict],
     is_used: impl Fn(&str) -> bool,
@@ -71,8 +79,8 @@ type Branches = OnceMap<TargetBranch, Result<Content, FetchError>>;
 
 /// Limits the concurrent downloads of one Repository, and lets previews share their results.
 ///
-/// Only previews that start in the same step share a result. An earlier result could be older than the
-/// push that caused a preview.
+/// A *step* is one iteration of the Repository's task. Only previews that start in the same step share a result,
+/// because the result of an earlier step could be older than the push that caused a preview.
 #[derive(Clone)]
 pub(crate) struct Downloads {
     slots: Arc<Semaphore>,

@@ -1,4 +1,6 @@
-//! Reads the Workspaces of the namespace, and finds the branch that each one follows.
+//! Reads the Workspaces in a Repository's namespace, and finds the branch that each one follows.
+//!
+//! A *target* is a Workspace that gets previews, because it names the Repository in `spec.pullRequests`.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -27,14 +29,14 @@ pub(super) struct WorkspaceReader {
     url: String,
 }
 
-/// What is retained of any Workspace of the namespace.
+/// The facts that are cached for every Workspace of the namespace, whether or not it is a target.
 struct Summary {
     relations: Arc<WorkspaceRelations>,
     origin: Origin,
     unavailable: Option<Unavailable>,
     /// A Workspace that is being deleted plans no further commit, so it is not previewed.
     is_terminating: bool,
-    /// Set if the Workspace refers to this Repository, unless it is being deleted.
+    /// The whole object. It is cached only for a target that is not being deleted.
     workspace: Option<Arc<Workspace>>,
 }
 
@@ -50,7 +52,8 @@ impl WorkspaceReader {
         }
     }
 
-    /// Reads the Workspaces that have `changed`, and returns all targets. The caller must still resolve the default branch.
+    /// Reads the Workspaces that have `changed`, and returns all targets. The result lacks the name of the default
+    /// branch, which the caller must look up.
     pub(super) async fn read(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<Targets> {
         self.view.refresh(task, changed).await?;
 
@@ -95,11 +98,11 @@ impl Summary {
         let spec = &workspace.spec;
         let is_terminating = workspace.metadata.deletion_timestamp.is_some();
 
-        let named = spec
+        let named_repository = spec
             .pull_requests
             .as_ref()
             .map(|settings| settings.repository_ref.name.clone());
-        let is_target = named.as_deref() == Some(repository);
+        let is_target = named_repository.as_deref() == Some(repository);
         let has_url = spec
             .source
             .git
@@ -126,7 +129,11 @@ impl Summary {
                 .iter()
                 .flat_map(|outputs| outputs.share_with.clone())
                 .collect(),
-            other_repository: if has_url && !is_target { named } else { None },
+            other_repository: if has_url && !is_target {
+                named_repository
+            } else {
+                None
+            },
         };
         Self {
             relations: Arc::new(relations),
@@ -142,7 +149,8 @@ impl Summary {
     }
 }
 
-/// The dependencies in the spec, and those that the resources still use.
+/// The dependencies in the spec, together with those in the status. The status also records former dependencies that
+/// the Workspace's resources still use.
 pub(super) fn dependencies(workspace: &Workspace) -> BTreeSet<WorkspaceKey> {
     let mut keys = workspace
         .spec

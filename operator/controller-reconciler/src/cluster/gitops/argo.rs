@@ -1,14 +1,14 @@
-//! Finds what the Argo CD Applications show about a deleted Workspace.
+//! Examines the Argo CD Applications for signs that a deleted Workspace was renamed or moved, and not removed.
 //!
-//! The Workspace's *own* Application is the one that its metadata names. If several may be that one, all of them are `owners`.
+//! Such a sign is *evidence*, and the Workspace that takes over is the *successor*. The result is a *finding*, which
+//! `intent` combines with the findings of the other tools. See the [parent module](super) for the whole procedure.
 //!
-//! A *peer* is another Application with the same source, which may have received the manifest in the commit that
-//! removed it.
-//!
-//! The result is a *finding*, which `intent` combines with those of the other tools. Its *evidence* is a sign that the
-//! deletion is a rename or a move, and not a removal. An Application *desires* the Workspaces in its manifests, and
-//! *compares* when it renders those manifests and updates its status. See the [parent module](super) for the whole
-//! procedure.
+//! - The Workspace's *own* Application is the one that the Workspace's metadata names. Several Applications can match
+//!   that name, so `owners` lists all candidates.
+//! - A *peer* is another Application with the same source. One commit can move a manifest from the own Application to
+//!   a peer.
+//! - An Application *desires* the Workspaces in its manifests. It *compares* when it renders those manifests and
+//!   updates its status.
 
 use ashlar_api::Workspace;
 use kube::Client;
@@ -50,7 +50,8 @@ pub(super) async fn read(
     Ok(finding)
 }
 
-/// What the Workspace's own Application shows.
+/// Builds the finding from the candidates for the Workspace's own Application. `instance` is the reference to that
+/// Application in the Workspace's metadata.
 fn examine_owners(
     owners: &[&Application],
     instance: Option<&Instance>,
@@ -63,7 +64,8 @@ fn examine_owners(
         },
         [own] => Owner::Active(own.compared_at),
         [] if !instance.is_some_and(|instance| instance.is_certain) => Owner::Untracked,
-        // Only one of several is the owner, so none of them can show a removal.
+        // The named Application was not found, or there are several candidates and the real owner is unknown. In both
+        // cases, no Application can confirm a removal.
         _ => Owner::Unreadable,
     };
 
@@ -119,18 +121,21 @@ fn examine_others(
     finding.behind = behind.map(|other| other.key.clone());
 }
 
-/// Whether `other` may have received the manifest in the commit that removed it.
+/// Whether the commit that removed the manifest from the own Application may have added it to `other`.
 fn is_peer(other: &Application, owners: &[&Application], namespace: &str, deletion: &Deletion<'_>) -> bool {
+    // An Application is unrelated if it lists no Workspace, and has been failing since long before the deletion.
     let is_unrelated =
         other.workspaces().next().is_none() && deletion.is_unrelated_failure(other.failed_since);
     let shares_source = |own: &&Application| own.shared_sources(other).next().is_some();
     !is_unrelated && other.namespaces.contains(namespace) && owners.iter().any(shares_source)
 }
 
-/// The Applications that may be the Workspace's own. A tenant can write the status of one with the same name in another namespace.
+/// The Applications in `named` that may be the Workspace's own. All candidates are returned, because a tenant can
+/// create an Application with the same name in another namespace, and forge its status.
 ///
-/// An Application with the right name can be for another cluster. Its destination does not rule it out, because Argo CD can also
-/// reach its own cluster under an external address.
+/// An Application with the right name can also deploy to another cluster. However, Argo CD can reach its own cluster
+/// under an external address too. An Application that lists the Workspace is therefore a candidate, whatever its
+/// destination.
 pub(super) fn find_own<'a>(
     named: &'a [Application],
     instance: &Instance,
@@ -152,8 +157,9 @@ fn is_other_local(other: &Application, owners: &[&Application]) -> bool {
 
 /// Whether a Workspace that `other` desires, but has not created yet, can count as a successor under any name.
 ///
-/// Any Application can list such Workspaces, so another tenant could block the destroy with one. Argo CD authorizes an
-/// Application's project and destination, so one of the two must match.
+/// Any Application can list such a Workspace, so another tenant could use its own Application to block the destroy.
+/// Argo CD does restrict which project and destination an Application may use. `other` must therefore have the project
+/// of an owner, or the Workspace's namespace as its destination. A missing project or destination counts as a match.
 fn may_replace(other: &Application, owners: &[&Application], namespace: &str) -> bool {
     other.destination.as_deref().is_none_or(|name| name == namespace)
         || other.project.is_none()
@@ -162,8 +168,8 @@ fn may_replace(other: &Application, owners: &[&Application], namespace: &str) ->
             .any(|own| own.project.is_none() || own.project == other.project)
 }
 
-/// The evidence in the Workspace's own Application: it has not compared its manifests, still lists the Workspace, or
-/// has yet to create another one.
+/// Finds evidence in the Workspace's own Application. There is evidence if the Application has not compared its
+/// manifests, if it still desires the deleted Workspace, or if it desires another Workspace that does not exist yet.
 fn find_own_evidence(
     own: &Application,
     workspace: &ObjectKey,
@@ -193,7 +199,7 @@ fn find_listed(application: &Application, workspace: &ObjectKey) -> Option<Succe
 #[derive(Clone, Copy, PartialEq)]
 enum Trust {
     AnyName,
-    /// Only one that would use the deleted Workspace's state by default.
+    /// Only a Workspace whose name would give it the deleted Workspace's state by default.
     SameStateOnly,
 }
 
@@ -219,7 +225,7 @@ fn find_missing(
     ))
 }
 
-/// Whether a Workspace with this name would use the state of `workspace` without naming it.
+/// Whether a Workspace called `name`, with the default state settings, would use the same state as `workspace`.
 fn has_default_state(name: &str, workspace: &Workspace) -> bool {
     let mut other = Workspace::new(name, Default::default());
     other.metadata.namespace = workspace.metadata.namespace.clone();
@@ -231,7 +237,8 @@ fn has_default_state(name: &str, workspace: &Workspace) -> bool {
 ///
 /// Each Application polls its repository separately, so one commit can reach the next owner minutes after the prune.
 fn is_behind(other: &Application, own: &Application, deletion: &Deletion<'_>) -> bool {
-    // An ApplicationSet deletes `own` without letting it compare the new revision, so compare the times instead.
+    // An ApplicationSet deletes `own` before `own` has seen the new revision, so the revisions show nothing. Instead,
+    // `other` is behind if its last comparison is no later than that deletion.
     if own.deleted_at.is_some() {
         return other.compared_at <= own.deleted_at;
     }

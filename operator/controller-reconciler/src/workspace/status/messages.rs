@@ -12,7 +12,7 @@ pub(super) fn changes(status: &WorkspaceStatus) -> &str {
     status.plan.as_ref().map_or("", |plan| &plan.summary.text)
 }
 
-/// Appends the time of the last full check, if the latest plan used a minimal refresh.
+/// Appends the time of the last full refresh, if the latest plan used a minimal refresh, which reads only some objects.
 pub(super) fn with_refresh_notice(message: &str, status: &WorkspaceStatus) -> String {
     match (&status.plan, &status.last_full_refresh_at) {
         (Some(plan), Some(time)) if plan.minimal_refresh => {
@@ -22,7 +22,8 @@ pub(super) fn with_refresh_notice(message: &str, status: &WorkspaceStatus) -> St
     }
 }
 
-/// Appends what the latest plan leaves out.
+/// Appends a sentence for each limitation of the latest plan: a minimal refresh, a state that is still in an external
+/// backend, a restriction to some actions or addresses, and deferred changes.
 pub(super) fn with_limits(message: &str, status: &WorkspaceStatus, observed: &Observation) -> String {
     let mut message = with_refresh_notice(message, status);
     let Some(plan) = &status.plan else { return message };
@@ -46,7 +47,7 @@ pub(super) fn with_limits(message: &str, status: &WorkspaceStatus, observed: &Ob
     message
 }
 
-/// Names the first deferred change. The status may list fewer than the `total`.
+/// Names the first deferred change. `listed` has the deferrals in the status, which may be fewer than the `total`.
 fn deferral_notice(listed: &[DeferredStatus], total: i64) -> Option<String> {
     let DeferredStatus { address, reason } = listed.first()?;
     let extent = if usize::try_from(total).is_ok_and(|total| total > listed.len()) {
@@ -59,7 +60,8 @@ fn deferral_notice(listed: &[DeferredStatus], total: i64) -> Option<String> {
     ))
 }
 
-/// The message for a plan that needs approval. If it is too long, the details are shortened and the instruction remains.
+/// The message for a plan that needs approval. It ends with the instruction for approving the plan. If the message is
+/// too long, only the text before that instruction is shortened.
 pub(super) fn awaiting_approval(
     status: &WorkspaceStatus,
     observed: &Observation,

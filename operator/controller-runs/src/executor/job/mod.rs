@@ -3,12 +3,12 @@
 //! Everything about a run is stored in the cluster, in the Secret that [`ashlar_controller_model::run::job`] describes. Any
 //! replica can therefore continue a run that another one, or an earlier version, has started. The Job and the operator
 //! communicate only through that Secret. It carries the Job's reports, the operator's commands, the Job's queries for
-//! shared outputs, and its ticket for the operator's provider cache.
+//! the outputs of other Workspaces, and the *ticket* that lets the Job download from the operator's provider cache.
 //!
 //! A *lane* determines the name of the Secret, so each lane has at most one Job. A Workspace's runs use its name as their
 //! lane, and previews have lanes of their own.
 //!
-//! A Job receives only the keys of its own Workspace and of its state's files.
+//! A Job never receives the master key. It gets only the encryption keys of its own Workspace and of its state's files.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -111,7 +111,7 @@ impl JobExecutor {
         Ok(Some(run))
     }
 
-    /// Sets one of the command keys.
+    /// Sends a command to the run's Job, by setting the key `command` in the Job's Secret.
     pub(super) async fn command(&self, run: &RunInfo, command: &str) -> kube::Result<()> {
         match self.secret_of(run).await? {
             Some(secret) => self.set_key(&secret, command).await,
@@ -119,7 +119,8 @@ impl JobExecutor {
         }
     }
 
-    /// Deletes the Secret. That revokes the Job's token, and the garbage collector deletes the Job and the request.
+    /// Deletes the run's Secret. That revokes the Job's token, and the garbage collector then deletes the Job and the
+    /// stored request of the run.
     pub(super) async fn remove(&self, run: &RunInfo) -> kube::Result<()> {
         match self.secret_of(run).await? {
             Some(secret) => self.delete(&secret).await,
@@ -148,6 +149,8 @@ impl JobExecutor {
     }
 
     /// Stops and discards a Job that belongs to no existing Workspace, or that this operator did not create.
+    ///
+    /// `current_uid` is the UID of the Workspace `name`, or `None` if the caller knows of no such Workspace.
     pub(super) async fn discard_orphan(
         &self,
         namespace: &str,
@@ -169,8 +172,8 @@ impl JobExecutor {
             }
         }
 
-        // Deleting the Secret would prevent a running Job from saving the state. Such a Job is told to delete the
-        // Secret itself when it ends.
+        // Deleting the Secret revokes the Job's token, so a running Job could no longer save the state. The key
+        // `ORPHANED` instead asks such a Job to delete the Secret itself when it ends.
         let selector = format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default());
         let pods = self.pods(namespace, &selector).await?;
         if progress::may_be_running(&secret, &pods, ashlar_clock::now()) {

@@ -21,7 +21,9 @@ use super::{
 pub(crate) struct EarlyFiles {
     /// The directory of the root module, where relative paths start.
     root: String,
+    /// The files that are held in memory. Each takes precedence over a cached file with the same path.
     in_memory: Option<Arc<Bundle>>,
+    /// The downloaded packages in the source cache, each with the directory at which it appears.
     mounts: Vec<Mount>,
 }
 
@@ -53,6 +55,8 @@ impl EarlyFiles {
         entries.unwrap_or_default()
     }
 
+    /// Finds where `path` is stored. `depth` says how much of it the caller reads. For a cached path, that read is
+    /// recorded, so that a later fetch notices if a new revision changes the path.
     fn locate(&self, path: &str, depth: Depth) -> Result<Location<'_>, FileError> {
         let full = clean(&format!("{}/{path}", self.root));
         if path.starts_with('/') || escapes(&full) {

@@ -4,6 +4,9 @@
 //! cache, or downloads that same revision again. The digests cover `extraFiles`, the downloaded modules, and only those files of the
 //! source that the configuration can use.
 //!
+//! A *package* is the downloaded content of a source or a module. To *load* a package is to parse its module tree and
+//! to collect the files that a run receives.
+//!
 //! | Step | Module | Purpose |
 //! |---|---|---|
 //! | Download | [`download`](mod@download) | Looks up the latest revision, and downloads it into the source cache |
@@ -17,7 +20,7 @@
 //! | Select | `paths` | Finds the paths that the configuration's expressions can use |
 //! | | `selection` | Decides from those paths which files a run receives |
 //! | | [`collect`] | Reads the selected files |
-//! | Skip a load | `known` | Remembers each Workspace's last load, to skip a revision that leaves its files alone |
+//! | Skip a load | `known` | Remembers each Workspace's last load, to skip a revision that changes none of the files that were read |
 //! | | `footprint`, `listing` | Record the paths that a load has read, and hash a revision at those paths |
 
 mod branches;
@@ -95,7 +98,8 @@ pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<
     })
 }
 
-/// Downloads and loads the `latest` revision, unless the last fetch has done so.
+/// Downloads and loads the `latest` revision, unless the last fetch has done so. The returned status is signed with a
+/// MAC, so that the reconciler can detect an edit by a tenant.
 async fn fetch(
     session: &RunSession,
     request: &FetchRequest,
@@ -146,8 +150,8 @@ fn commit(request: &FetchRequest, package: &RootPackage) -> Option<Commit> {
     if let Some(metadata) = content.commit() {
         commit.subject = metadata.subject.as_deref().map(escape_line);
         commit.author = metadata.author.as_deref().map(escape_line);
-        // A download has no history. This commit is known to be the one that changed the files only if it is the first
-        // commit, or if the last fetch was at its parent.
+        // A download has no history, so any commit since the last fetch may have changed the files. This commit is the
+        // only candidate if it has no parent, or if the last fetch was at its parent.
         let previous = request.fetched.as_ref().map(|fetched| &fetched.revision);
         commit.changed_files = metadata.parent.is_none() || metadata.parent.as_ref() == previous;
     }
@@ -229,7 +233,8 @@ impl<'a> Loader<'a> {
         Ok(summary.config_digest)
     }
 
-    /// Loads a package, unless an earlier load shows the result.
+    /// Loads a package and returns its summary. The summary of an earlier load is reused if that load had the same
+    /// inputs, and if the files that it read are unchanged in this package.
     async fn summarize(&self, package: &RootPackage, request: &FetchRequest) -> Result<Summary, FetchError> {
         let known = self.fetcher.known();
         if let RootPackage::Cached(content) = package

@@ -22,7 +22,8 @@ use super::{
     shared::SharedFetcher,
 };
 
-/// The digest that [`load`] would return, if `content` has the files that an earlier load of the Workspace read.
+/// Returns the digest that [`load`] would return, without loading `content`. This requires an earlier load of the
+/// Workspace that had the same inputs, and whose files are unchanged in `content`. Otherwise the result is `None`.
 pub async fn known_digest(
     fetcher: &SharedFetcher,
     content: &Content,
@@ -33,7 +34,8 @@ pub async fn known_digest(
     Some(summary.config_digest)
 }
 
-/// Selects the files exactly as a fetch of `content` would, with the pins and module credentials of `request`.
+/// Selects the files exactly as a fetch of `content` would. `request` supplies the credentials for remote modules, and
+/// the *pins*, which are the module revisions that earlier fetches selected.
 pub async fn load(
     fetcher: &SharedFetcher,
     content: &Content,

@@ -48,9 +48,11 @@ pub(super) struct Watches {
     pub(super) service_accounts: bool,
     /// Whether runs can execute as Jobs.
     pub(super) jobs: bool,
+    /// Moves the states out of namespaces that are being deleted.
     pub(super) rescue: Option<Arc<StateRescue>>,
-    /// Selects the Workspaces of this shard.
+    /// Selects the Workspaces of this *shard*, which is the subset that this operator deployment reconciles.
     pub(super) label_selector: Option<String>,
+    /// The namespace that is reserved for the Jobs of checks.
     pub(super) checks_namespace: Option<String>,
     /// Becomes true when all runs have finished after a termination signal.
     pub(super) shutdown: watch::Receiver<bool>,
@@ -83,8 +85,8 @@ impl Watches {
 
     /// Watches the objects of this shard.
     ///
-    /// An object in the namespace for checks is filtered out, because it could refer to the Secrets of checks. It only
-    /// gets a warning event.
+    /// An object in `checks_namespace` could refer to the Secrets of checks, and so expose them. The stream therefore
+    /// omits such an object, and publishes a warning event on it.
     fn watch_served<K: Watched<DynamicType = ()>>(
         &self,
         api: Api<K>,
@@ -144,6 +146,7 @@ impl Watches {
             .boxed()
     }
 
+    /// Asks the `Validator` to update the status of objects that no reconcile covers, such as PlanPolicies.
     fn validate(&self, task: Task) {
         self.context.validation.schedule(task, Duration::ZERO);
     }

@@ -1,7 +1,9 @@
 //! Writes a value as YAML, byte for byte as Terraform's `yamlencode` (go-cty-yaml) does.
 //!
 //! Non-empty collections use block style. Multi-line strings are literal blocks where possible. Other strings are
-//! double-quoted and folded after column 80. A node starts at the end of the output and finishes its last line.
+//! double-quoted and folded after column 80.
+//!
+//! A *node* is a YAML value. Writing a node continues the current line of the output, and ends with a line break.
 
 use ashlar_value::{Data, Value};
 
@@ -22,7 +24,7 @@ pub(super) fn encode(value: &Value) -> String {
     out
 }
 
-/// Writes a node whose lines start at column `margin`.
+/// Writes a node. Each new line of the node is indented to column `margin`.
 fn write_node(out: &mut String, value: &Value, margin: usize) {
     match value.data() {
         Data::Null(_) | Data::Unknown(..) => out.push_str("null\n"),
@@ -58,6 +60,8 @@ fn write_entry(out: &mut String, key: &str, value: &Value, margin: usize) {
         return write_node(out, value, nested);
     }
 
+    // A non-empty collection starts on the next line. The dashes of a sequence align with the key, whereas the entries
+    // of a mapping are indented.
     let (separator, value_margin) = match (value.as_items(), value.as_entries()) {
         (Some([_, ..]), _) => ('\n', margin),
         (_, Some(entries)) if !entries.is_empty() => ('\n', nested),
@@ -87,6 +91,8 @@ fn write_string(out: &mut String, text: &str, margin: usize) {
     }
 }
 
+/// Writes a literal block. Its header states the indentation if a parser could not infer it from the first line. The
+/// *chomping* indicator says how the text ends: with a blank line (`+`), one line break (nothing), or no break (`-`).
 fn write_literal(out: &mut String, text: &str, margin: usize) {
     let indentation = if text.starts_with(' ') || text.starts_with(BREAKS) {
         "2"

@@ -1,7 +1,10 @@
 //! Points diagnostics about generated configuration at the file that it is written to.
 //!
-//! Each block is planned before that file exists. A diagnostic therefore first refers to a line of its block, then to a
-//! position in the complete text, and finally to the source that the caller registers for that text.
+//! Each block is planned before that file exists, so the position of a diagnostic is translated in three steps:
+//!
+//! 1. `in_block` turns the position into a line number within the block. The offsets of the span hold that number.
+//! 2. `in_file` turns the line number into byte offsets in the complete text.
+//! 3. `locate_generated` registers that text as a source file, and puts the file's ID into the span.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_diag::{Diag, Diags, FileId, Sources, Span};
@@ -12,8 +15,10 @@ use crate::model::Plan;
 /// A placeholder for the generated file until it is registered.
 const PENDING: FileId = FileId(u32::MAX);
 
-/// Replaces positions in the `planned` block with line numbers of the `written` one, which may have an additional
-/// `provider` argument at its start.
+/// Replaces positions in `planned` with line numbers in `written`.
+///
+/// `planned` is the text of the block that was planned, and `written` is its text in the generated file. They differ
+/// only in that `written` may start its body with a `provider` argument.
 pub(crate) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, written: &str) -> Diags {
     let added = written.lines().count().saturating_sub(planned.lines().count());
     let address = Some(address.to_string());
@@ -29,7 +34,7 @@ pub(crate) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, 
         diag.context = None;
         diag.subject = preceding_text.map(|text| {
             let planned_line = text.matches('\n').count();
-            // The header of the block precedes the added argument.
+            // Line 0 is the header of the block. It precedes the added argument, so it does not move.
             let line = if planned_line == 0 {
                 0
             } else {

@@ -27,7 +27,7 @@ const IDENTIFYING_ATTRIBUTES: [&str; 3] = ["id", "name", "tags"];
 pub(super) enum View {
     /// The change of an object, in which unchanged parts are hidden.
     Change,
-    /// A change, with all unchanged parts.
+    /// The change of an imported object, in which unchanged parts are shown too.
     Import,
     /// The change of an output.
     Output,
@@ -123,9 +123,13 @@ impl<'a> Place<'a> {
         }
     }
 
-    /// Whether the value gets the comment `# forces replacement`. The nearest enclosing node that has a rule decides.
+    /// Whether the value gets the comment `# forces replacement`.
+    ///
+    /// A *replace path* is the path of an attribute whose change forces the replacement. A node normally gets the
+    /// comment if such a path ends at the node. An ancestor can override that, and the nearest ancestor that matches a
+    /// case in the loop decides.
     fn forces_replacement(&self) -> bool {
-        // These containers pass the comment on to their elements.
+        // These containers do not show the comment themselves. Their elements show it instead.
         let delegates =
             |node: &Node| matches!(node.form, Form::Container(Kind::NestedMap | Kind::NestedSet, _));
         let own = self.node.ends_replace_path && !delegates(self.node);
@@ -188,7 +192,8 @@ impl Page {
     fn value(&mut self, place: &Place<'_>, level: usize) {
         let node = place.node;
         let painter = self.painter;
-        // The comment follows the whole value, unless an opening delimiter takes it.
+        // The comment is printed once: after the opening delimiter if `opening` is called, and otherwise after the
+        // whole value.
         let mut comment = place
             .forces_replacement()
             .then(|| painter.red(" # forces replacement"));
@@ -290,7 +295,8 @@ impl Page {
             })
             .collect();
 
-        // Each group ends with the count of its hidden children.
+        // The children are printed in groups, and each group ends with the count of its hidden children. In a list, a
+        // group is a run of shown elements or of hidden ones. Elsewhere, it is a run of blocks or of other children.
         let groups = places.chunk_by(|a, b| match kind {
             Kind::List => a.is_shown() == b.is_shown(),
             _ => a.is_block() == b.is_block(),
@@ -403,9 +409,9 @@ fn gives_context(kind: Kind, children: &[Node], index: usize) -> bool {
     kind == Kind::List && !child.is_changed() && neighbors.any(Node::is_changed)
 }
 
-/// The marker and the paired lines of a heredoc.
+/// Returns the delimiter of a heredoc, such as `EOT`, and the line-by-line diff of the old and the new text.
 fn heredoc(texts: &[Option<Arc<str>>; 2]) -> (String, Vec<(Sign, &str)>) {
-    // A final newline is implied if all texts have one.
+    // A heredoc implies a final newline. If all texts end in one, remove it, so that no empty last line is shown.
     let all_end_in_newline = texts.iter().flatten().all(|text| text.ends_with('\n'));
     let trimmed_bytes = usize::from(all_end_in_newline);
     let [old, new] = texts.each_ref().map(|side| match side {

@@ -38,8 +38,11 @@ impl Engine<'_> {
         Ok(provider)
     }
 
-    /// The provider configuration for an orphaned or deposed object of a declared resource. Falls back to `stored` if
-    /// the key can no longer be evaluated. `scope` is `None` if the object's instance is not in the configuration.
+    /// The provider configuration for an orphaned or deposed object of a declared resource. An object is *orphaned* if
+    /// its instance is no longer in the configuration, and `scope` is then `None`.
+    ///
+    /// `stored` is the provider configuration that the state records for the object. It is the fallback if the key
+    /// cannot be evaluated because its resource instance or module instance is gone.
     pub(crate) fn provider_of_orphan(
         &self,
         config: &ResourceConfig,
@@ -64,8 +67,8 @@ impl Engine<'_> {
         Ok(provider)
     }
 
-    /// The provider configuration for an object that is destroyed without evaluating a key. Any key comes from
-    /// `stored`.
+    /// The provider configuration for an object that is destroyed without evaluating a key. If a key is needed, it
+    /// comes from `stored`. That fails if the resource now uses another provider block than `stored` does.
     pub(crate) fn provider_from_state(
         &self,
         config: Option<&ResourceConfig>,
@@ -85,8 +88,8 @@ impl Engine<'_> {
         Ok(provider)
     }
 
-    /// Evaluates the key in the `providers` argument of the enclosing module call at `depth`. Returns `None` if that
-    /// module instance does not exist.
+    /// Evaluates the key in the `providers` argument of an enclosing module call. The first `depth` steps of the module
+    /// path in `address` identify the called module instance. Returns `None` if that instance does not exist.
     fn key_from_call(
         &self,
         depth: usize,

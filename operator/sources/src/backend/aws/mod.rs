@@ -131,7 +131,8 @@ impl S3Object {
         }
     }
 
-    /// Uploads `bytes` and updates their digest in DynamoDB. Returns false if the object is no longer `current`.
+    /// Uploads `bytes` and updates their digest in DynamoDB. Returns false if the object has changed since it was read
+    /// as `current`, where `None` means absent.
     pub(super) async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {
         let mut request = self.connection.request(Method::PUT, bytes.clone());
         request
@@ -142,6 +143,8 @@ impl S3Object {
         let Some(table) = self.table() else {
             return self.put(request).await;
         };
+        // Terraform rejects a state whose digest differs, but accepts a state without a digest. Deleting the digest
+        // first thus keeps the state readable if this process stops after the upload.
         table.delete_digest().await?;
         let result = self.put(request).await;
         match &result {
@@ -175,7 +178,7 @@ impl S3Object {
         })
     }
 
-    /// Downloads an object, if it exists. `permissions` names the required ones in an error.
+    /// Downloads an object, if it exists. If access is denied, the error advises the user to check `permissions`.
     async fn get(&self, address: &Address, permissions: &str) -> Result<Option<Download>> {
         let request = Request {
             headers: self.customer_key.clone(),
@@ -272,7 +275,8 @@ fn check_account(backend: &S3Backend, account: &String) -> Result<()> {
     )))
 }
 
-/// The `Code` of an S3 or STS error document. The rest of the document can repeat credentials from the request.
+/// The `Code` of an S3 or STS error document. The rest of the document is discarded, because it can repeat credentials
+/// from the request.
 async fn error_code(response: &mut Response) -> Option<String> {
     #[derive(serde::Deserialize)]
     #[serde(rename_all = "PascalCase")]

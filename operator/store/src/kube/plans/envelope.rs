@@ -154,7 +154,8 @@ pub(super) fn decompress(compressed: &[u8]) -> Result<Vec<u8>, EnvelopeError> {
 }
 
 impl WorkspaceKeys {
-    /// Encrypts a short message for the same Workspace and `purpose`. Returns `None` if it is too long for the cipher.
+    /// Encrypts a short message, which can be decrypted only with this Workspace's keys and the same `purpose`. Returns
+    /// `None` if the message is too long for the cipher.
     pub fn encrypt(&self, purpose: &str, message: &[u8]) -> Option<Vec<u8>> {
         let nonce = rand::random::<[u8; NONCE_BYTES]>();
         let ciphertext = encrypt_one(&self.wrap, &nonce.into(), message, &message_data(purpose)).ok()?;
@@ -174,7 +175,8 @@ impl WorkspaceKeys {
     }
 }
 
-/// The associated data of a message. It never equals that of a plan's key.
+/// The associated data of a message. Messages and plan keys are encrypted with the same key. Their associated data has
+/// different prefixes, so that neither can be decrypted as the other.
 fn message_data(purpose: &str) -> Vec<u8> {
     format!("ashlar message v1 {purpose}").into_bytes()
 }
@@ -202,8 +204,8 @@ fn piece_nonce(index: usize) -> XNonce {
     nonce.into()
 }
 
-/// The data that is authenticated but not encrypted, for a piece or, without one, for the plan's key. Length prefixes
-/// make the encoding unambiguous.
+/// The data that is authenticated but not encrypted. It belongs to `piece`, or to the plan's key if `piece` is `None`.
+/// Length prefixes make the encoding unambiguous.
 fn associated_data(binding: Binding<'_>, piece: Option<PiecePosition>) -> Vec<u8> {
     let mut data = b"ashlar plan v1".to_vec();
     for part in [binding.namespace, binding.uid, binding.digest] {

@@ -18,8 +18,8 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    // The progress of the source matters only for the Workspace's own plans, and not for other work such as an
-    // Operation.
+    // A Workspace is *converging* while it does its ordinary work of planning and applying. The progress of the source
+    // matters only then, and not for other work such as an Operation.
     let source = observed.source.as_ref().filter(|_| observed.is_converging());
     let awaits_fetch = source.is_some_and(ObservedSource::awaits_fetch);
     let source_error = source.and_then(|source| source.error.as_ref());
@@ -27,7 +27,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     // `task_inputs` is the input digest of the next plan, or the error that prevents that plan. It is `None` if no plan
     // is needed, or if the inputs were not read.
     let obstacle = match (observed.task_inputs(), source_error) {
-        // Despite its name, `SourceFailed` also stands for a revision that no fetch has tried yet. That is no failure.
+        // Despite its name, `SourceFailed` also stands for a revision that no fetch has tried yet. That case is
+        // reported as progress.
         (Some(Err(InputError::SourceFailed(message))), _) if awaits_fetch => Obstacle {
             report: Report::Progressing,
             event: Event::None,
@@ -35,8 +36,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
                 .remedy(Remover::Operator, "Wait for the fetch.")
         },
         (Some(Err(error)), _) => of_error(observed, error),
-        // The last fetched revision can still be planned, so this obstacle only shows that no newer one arrives. A
-        // deletion does not wait for a newer revision.
+        // The last fetched revision can still be planned, so this obstacle only reports that newer revisions are not
+        // being fetched. A Workspace that is being deleted needs no newer revision, and gets no obstacle.
         (Some(Ok(_)), Some(error)) if !observed.deleting => Obstacle {
             stops: Stops::Nothing,
             ..of_error(observed, error)

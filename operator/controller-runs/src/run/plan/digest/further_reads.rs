@@ -1,7 +1,10 @@
 //! Reads the inputs of a new plan again, to find the values that differ at every read.
 //!
-//! Such a value, like a token from a data source, cannot be bound by an approval. A *further read* evaluates the
-//! providers' arguments and reads the suspected data sources, without planning any resource.
+//! An approval cannot cover such a value, like a token from a data source, because the next read returns another one.
+//!
+//! A *suspect* is an attribute of a data source whose value has changed since an earlier state. A *further read*
+//! evaluates the providers' arguments and reads the data sources of the suspects, without planning any resource. The
+//! *pending* plan is an earlier plan that awaits approval, and that this run checks again.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -77,14 +80,14 @@ impl<'a> FurtherReads<'a> {
         pending: Option<(&State, &Reads)>,
     ) -> Self {
         let mut reads = created.provenance.reads.clone();
-        if let Some((_, theirs)) = pending {
-            reads.extend(theirs);
+        if let Some((_, pending_reads)) = pending {
+            reads.extend(pending_reads);
         }
         let planned = reads.observe(&created.plan.prior_state);
 
-        // Suspect only the values of data sources that differ from the earlier state. A value that an earlier plan has
-        // seen too does not differ at every read, and neither does another Workspace's output.
-        let earlier_state = pending.map_or(state, |(pending, _)| pending);
+        // A value that equals the one in the earlier state does not differ at every read, so it is no suspect. Neither
+        // is a value of `terraform_remote_state`, which only returns the stored outputs of another Workspace.
+        let earlier_state = pending.map_or(state, |(pending_state, _)| pending_state);
         let earlier = reads.observe(earlier_state);
         let suspects = planned.iter().filter(|(attribute, value)| {
             let resource = &attribute.address.resource.resource;
@@ -128,7 +131,8 @@ impl<'a> FurtherReads<'a> {
         Ok(&self.readings[index])
     }
 
-    /// The attributes that the changes refer to, and that had another value in each of three reads.
+    /// The suspects whose values changed in every further read, each time compared with the read before. The first
+    /// comparison is with the plan's own read.
     pub(crate) async fn varying(&mut self) -> Result<BTreeSet<Attribute>, RunError> {
         let mut varying = self.suspects.clone();
         let mut previous = self.planned.clone();
@@ -144,7 +148,7 @@ impl<'a> FurtherReads<'a> {
         Ok(varying)
     }
 
-    /// The attributes that the changes of either plan refer to, and that have another value in `state`.
+    /// The attributes in `reads` whose values in `state` differ from those in the new plan.
     pub(crate) fn differences(&self, state: &State) -> BTreeSet<Attribute> {
         let other = self.reads.observe(state);
         let all = self.planned.keys().chain(other.keys());
@@ -155,8 +159,8 @@ impl<'a> FurtherReads<'a> {
 
     /// Evaluates the providers' arguments of `subject`, and reads `data_sources` again.
     ///
-    /// This uses new provider processes, like an apply that has waited. A process can cache a value that differs
-    /// in the next one.
+    /// This starts new provider processes, as an apply does after a long wait. A reused process could return a cached
+    /// value, and so hide that the value varies.
     pub(crate) async fn read(
         &self,
         subject: PlanWithFiles<'_>,

@@ -1,11 +1,13 @@
 //! Finds the cause of each planned change. Pure.
 //!
-//! A change comes from the configuration if it would also be planned had nothing changed outside. Values alone
-//! do not show that: providers normalize them, and drift spreads through references. So a plan with drift is
-//! compared with a *hypothetical* plan, which uses the stored objects without refreshing them.
+//! A change is *configured*, or comes from the configuration, if it would also be planned without any drift. Values
+//! alone do not show that: providers normalize them, and drift spreads through references. So a plan with drift is
+//! compared with a *hypothetical* plan, which uses the stored objects without refreshing them. A *correction* is a plan
+//! in which every change follows from drift.
 //!
-//! A [`Drifted`] without attributes stands for a missing object. The *subject* of a change is its address,
-//! together with the key of a deposed object.
+//! *Known drift* is drift that is already in the state, so a refresh does not find it again. A [`Drifted`] without
+//! attributes stands for a missing object. The *subject* of a change is its address, together with the key of a deposed
+//! object.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,14 +20,14 @@ use ashlar_state::State;
 use super::known_drift::{block_layout, current_changes, drifted_paths};
 use crate::run::plan::summary::changes::add_change;
 
-/// What separates the changes of the configuration from those that follow from drift.
+/// The information that decides whether a change is configured or follows from drift.
 pub(super) enum CauseEvidence<'a> {
     /// The plan against the stored objects. A change comes from the configuration if that plan has it too.
     Hypothetical(&'a Plan),
-    /// There is no such plan. Every change to a drifted object, or to one that depends on it, counts as following from
-    /// the drift.
+    /// There is no hypothetical plan. A change counts as following from drift if its object has drifted, or depends on
+    /// a resource that has drifted.
     Dependencies,
-    /// The configuration is known to have no changes.
+    /// The caller has already established that the plan is a correction, so no change is configured.
     Correction,
 }
 
@@ -35,7 +37,7 @@ pub(super) struct DriftScope<'a> {
     schemas: &'a Schemas,
     /// The drift that the plan reverts, or records if it is refresh-only.
     pub(super) reverted: Vec<Drifted>,
-    /// The part of `reverted` that is already in the state.
+    /// The known drift: the part of `reverted` that is already in the state.
     pub(super) known: Vec<Drifted>,
     /// The resources with any drift.
     resources: BTreeMap<ConfigResource, ResourceDrift>,
@@ -108,8 +110,8 @@ impl<'a> DriftScope<'a> {
             && (!self.reverted.is_empty() || changes.any(|change| self.is_affected(change)))
     }
 
-    /// Whether the plan only returns drifted attributes to their stored values. It may also update other values that are
-    /// unknown as a result.
+    /// Whether the plan only returns drifted attributes to their stored values. The result is still true if the plan
+    /// also updates values that become unknown because of those changes.
     pub(super) fn only_restores_values(&self) -> bool {
         let planned = current_changes(self.plan);
         let mut updates = self
@@ -137,6 +139,7 @@ impl<'a> DriftScope<'a> {
                 let layout = swapped.contains(path).then(|| block_layout(object, path));
                 (values_at(object, path), layout)
             };
+            // For known drift, `drift.before` already has the drifted value, so the original cannot be compared.
             let is_known = known.is_some_and(|known| known.contains(path));
             is_known || content(&drift.before) == content(&change.after)
         })
@@ -164,8 +167,8 @@ impl<'a> DriftScope<'a> {
             let other = hypothetical.get(&subject).copied();
             let is_configured = self.is_configured(change, other, evidence);
             let is_missing = self.reverted_at(&change.address).is_some_and(BTreeSet::is_empty);
-            // The first cause that applies wins. A missing object takes precedence over the configuration for its own
-            // change, but not for the changes that only depend on it.
+            // The first cause that applies wins. The change of a missing object is `Missing` even if it is configured.
+            // A change that only depends on a missing object is `Missing` only if it is not configured.
             let cause = if is_requested(plan, change) {
                 ChangeCause::Request
             } else if follows_state_edit(change) {
@@ -241,7 +244,8 @@ impl<'a> DriftScope<'a> {
 
     /// Whether `other`, the hypothetical change of the same object, accounts for `change`.
     fn is_also_planned(&self, change: &Change, other: &Change) -> bool {
-        // An object that the state already records as missing is created in both plans.
+        // If the state already records that the object is missing, both plans create it. The hypothetical creation then
+        // follows from drift too, and proves nothing about the configuration.
         let is_known_missing = attributes_at(&self.known, &change.address).is_some_and(BTreeSet::is_empty);
         if other.action == Action::Create && is_known_missing {
             return false;
@@ -256,11 +260,13 @@ impl<'a> DriftScope<'a> {
             return true;
         }
 
-        // A commit that adopts the outside change of one attribute does not account for the drift of another.
+        // Both plans must change a common attribute. For example, `size` and `tags` have drifted, and a commit sets
+        // `size` to its drifted value. The hypothetical plan then changes only `size`. The real plan changes only
+        // `tags`, and that change follows from drift.
         !self.known_paths(change).is_disjoint(&self.known_paths(other))
     }
 
-    /// The changed attributes whose new values are known.
+    /// The changed attributes whose new values are known at plan time. This is unrelated to known drift.
     fn known_paths(&self, change: &Change) -> BTreeSet<String> {
         let mut paths = change.changed_paths(self.schemas);
         paths.retain(|path| {
@@ -271,8 +277,10 @@ impl<'a> DriftScope<'a> {
         paths
     }
 
-    /// Whether a user's edit causes the change, rather than a changed data source or the time. `other` is the hypothetical
-    /// change of the same object, in which the time is unknown.
+    /// Whether a user's edit causes the change, rather than a changed data source or the current time.
+    ///
+    /// `other` is the hypothetical change of the same object. In the hypothetical plan, values that depend on the
+    /// current time are unknown. An update therefore counts as an edit only if `other` sets a known value.
     fn is_edit(&self, change: &Change, other: &Change, changed_data: &BTreeSet<ConfigResource>) -> bool {
         let is_update = change.action == Action::Update || change.action.is_replace();
         let is_changed_data = |resource| changed_data.contains(resource);

@@ -12,7 +12,8 @@ use ashlar_syntax::{Attribute, Body};
 
 use super::source_text::Configuration;
 
-/// The arguments of a `connection` block that select its target. The others can be credentials.
+/// The arguments of a `connection` block that select its target. Only these are listed, because the other arguments can
+/// be credentials.
 const TARGET: [&str; 4] = ["host", "port", "user", "bastion_host"];
 
 /// One entry for each `provisioner` block that runs, with the addresses of its instances.
@@ -52,7 +53,8 @@ fn runs(provisioner: &Provisioner, change: &Change, plan: &Plan) -> bool {
         && object.is_none_or(|object| object.status != Status::Tainted)
 }
 
-/// Describes a provisioner without addresses. `outer` is the `connection` block of its resource.
+/// Describes a provisioner. The caller adds the addresses of the instances. `outer` is the `connection` block of the
+/// provisioner's resource.
 fn describe(
     provisioner: &Provisioner,
     outer: Option<&Body>,
@@ -61,7 +63,8 @@ fn describe(
 ) -> PlannedProvisioner {
     let connection = provisioner.effective_connection(outer);
 
-    // Each argument is listed with the prefix of its name.
+    // Each item pairs an argument with a prefix for its displayed name: `connection.` for an argument of the
+    // connection, and nothing for the provisioner's own.
     let mut arguments = Vec::new();
     if let Some(schema) = provisioner_schema(&provisioner.kind) {
         let (own, _) = static_items(&provisioner.body, schema);
