@@ -1,8 +1,12 @@
-//! Publishes the output of checks as Plan objects, which need the same permission as a diff.
+//! Publishes the output of checks as Plan objects, so that reading an output needs the same permission as reading a
+//! diff.
 //!
 //! An output must be deleted together with its plan's diff, so the Plan object with the diff owns it. While the plan is
-//! pending, the diff's owner also owns the output: a later plan with the same digest reuses the results, but may delete
-//! that diff. *Releasing* an output removes this second owner.
+//! pending, the output has a second owner: the owner of the diff. That is because a later plan with the same digest
+//! reuses the results of the checks, but may delete the earlier diff. *Releasing* an output removes the second owner.
+//!
+//! A *scope* is a Workspace or one of its previews, and has one plan at a time. An *attempt* is one execution of a
+//! check.
 
 use std::time::Duration;
 
@@ -142,7 +146,8 @@ impl<'a> Outputs<'a> {
         Ok(self.api.list_metadata(&params).await?.items)
     }
 
-    /// The diff and its owners, if it exists.
+    /// The owner references for an output: the diff, and the diff's own owners. Returns `None` if the diff does not
+    /// exist.
     async fn owners(&self, diff: &PlanRef) -> kube::Result<Option<Vec<OwnerReference>>> {
         let diff = self.api.get_metadata_opt(&diff.name).await?;
         Ok(diff.map(|diff| {

@@ -190,8 +190,8 @@ fn unknown_result(builtin: &Builtin, args: &Args<'_>) -> Result<Value, FuncError
     }
 }
 
-/// Returns the outcome of the call if this argument alone determines it, as a null that is not accepted does. Returns
-/// `None` if the call can continue.
+/// Returns the outcome of the call if this argument alone determines it. For example, a null fails the call unless its
+/// parameter accepts null. Returns `None` if the call can continue.
 fn forced_outcome(builtin: &Builtin, index: usize, value: &Value) -> Option<Result<Value, FuncError>> {
     let param = builtin.param(index)?;
     Some(match (value.data(), param.ty) {
@@ -207,7 +207,8 @@ fn forced_outcome(builtin: &Builtin, index: usize, value: &Value) -> Option<Resu
         (Data::Unknown(ty, _), Ty::List(element))
             if *element != Ty::Any && ty.element() != Some(&element.to_type()) =>
         {
-            // For this error, Terraform numbers variadic arguments separately.
+            // For this error, Terraform counts a variadic argument from the first variadic one, not from the start of
+            // the call.
             let reported = index.checked_sub(builtin.params.len()).unwrap_or(index);
             Err(FuncError::argument(
                 reported,

@@ -54,8 +54,9 @@ pub(crate) struct Hosted {
     client: Client,
     /// How to derive the user from a token's claims. Set only if the console is read-only.
     mapping: Option<ClaimMapping>,
-    /// The session that replaced each recently refreshed one, by the old session's CSRF token and expiry. An issuer may accept
-    /// a refresh token only once, but a page sends several requests with the same cookie, so they share one refresh.
+    /// The results of recent refreshes. The key is the old session's CSRF token and expiry, and the value is the new
+    /// session. An issuer may accept a refresh token only once, but a page sends several requests with the same cookie,
+    /// so those requests share one refresh.
     successors: Cache<(String, Timestamp), Session>,
 }
 

@@ -1,4 +1,7 @@
-//! What a Workspace is doing, from which `waves` predicts whether it is about to have an event. Pure.
+//! What a Workspace is doing. Pure.
+//!
+//! `waves` groups the Workspaces that work on the same change, so that their chat messages can be combined. It uses
+//! each Workspace's activity to predict whether that Workspace is about to have an event.
 
 use ashlar_api::{Source, Workspace};
 use ashlar_status::{ReasonClass, StatusView, Wait};

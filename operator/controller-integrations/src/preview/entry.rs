@@ -33,7 +33,7 @@ use super::{
     evaluation::{Evaluation, Planned},
 };
 
-/// How many rule results a comment lists. An entry also records all others that can stop the plan.
+/// How many rule results a comment lists. An entry records more only if the further results can stop the plan.
 pub(crate) const MAX_RULES: usize = 5;
 /// How many earlier plans an entry retains because a user has approved or rejected them.
 const MAX_DECIDED_PLANS: usize = 4;
@@ -51,8 +51,8 @@ pub(crate) enum DecidedPlans<'a> {
     Unknown,
 }
 
-/// Finds a Workspace's entry. Most entries are sorted by name, so a binary search usually succeeds. Dependents and entries
-/// that a merge has added are at the end, and need the linear search.
+/// Finds a Workspace's entry. Most entries are sorted by name, so a binary search usually succeeds. The entries of
+/// dependents, and those added after the change was merged, are at the end and need the linear search.
 pub(crate) fn position(entries: &[WorkspacePreview], name: &str) -> Option<usize> {
     let sorted = entries.binary_search_by(|entry| entry.name.as_str().cmp(name));
     sorted
@@ -81,7 +81,8 @@ pub(crate) fn has_any_plan(entry: &WorkspacePreview) -> bool {
     entry.plans().next().is_some()
 }
 
-/// Whether it can be predicted what applying the change would do in the entry's Workspace.
+/// Whether the entry suffices to predict what the change would do in its Workspace. A *provisional* plan does not,
+/// because it uses unknown outputs of a dependency.
 pub(crate) fn has_forecast(entry: &WorkspacePreview) -> bool {
     let phases = [PreviewPhase::Planned, PreviewPhase::Denied, PreviewPhase::Skipped];
     phases.contains(&entry.phase) && !entry.is_provisional()
@@ -204,7 +205,7 @@ pub(crate) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, now: 
         }
     }
 
-    // Any other result supersedes the earlier plans. A wait or a failure does not, because it is often temporary and
+    // A result supersedes the earlier plans, unless it is a wait or a failure. Those two are often temporary and
     // followed by the same plan, whose reviews should remain valid.
     if !matches!(entry.phase, PreviewPhase::Waiting | PreviewPhase::Failed) {
         for plan in &mut entry.earlier_plans {
@@ -288,8 +289,9 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     entry.run = planned.run;
     record_checks(entry, pending_checks(&plan));
 
-    // A review counts only if it is later than `published_at`. If the same commit produces the same plan again, and had no
-    // other result in between, the plan retains that time, so that its reviews remain valid.
+    // A review counts only if it is later than `published_at`. A plan therefore inherits that time from an earlier plan
+    // with the same digest and commit, so that its reviews remain valid. It does not if another result has superseded
+    // the earlier plan.
     let earlier = &mut entry.earlier_plans;
     let published_at = earlier
         .iter()
@@ -315,7 +317,7 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     });
 }
 
-/// Returns `None` if none of the outputs that dependents `read` changes.
+/// Which of the outputs in `read` change. Those are the outputs that dependents read. Returns `None` if none changes.
 fn changed_outputs(outputs: &PlannedOutputs, read: &[String]) -> Option<ChangedOutputs> {
     let flags: Vec<bool> = read.iter().map(|name| outputs.changed.contains(name)).collect();
     flags.contains(&true).then(|| ChangedOutputs {

@@ -1,7 +1,8 @@
 //! The ticket with which a Job uses the operator's provider cache.
 //!
-//! A ticket's key is derived from its claims and the operator's key. Any replica can therefore compute it from the claims
-//! alone, and a Job that changes its claims no longer knows it. The key reaches the Job only through its Secret.
+//! A *ticket* has *claims*, which describe the Job, and a key, with which the Job authenticates its requests. That key
+//! is derived from the claims and the operator's key, so any replica can compute it. A Job that alters its claims does
+//! not know the key for the new claims. The ticket's key reaches the Job only through the Job's Secret.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -18,7 +19,8 @@ pub struct Claims {
     pub secret_name: String,
     pub secret_uid: String,
     pub expires_at: Timestamp,
-    /// A Job receives only the provider schemas that Jobs with the same scope have stored.
+    /// Identifies the Jobs that trust each other. A Job receives only the provider schemas that Jobs with the same
+    /// value have stored.
     pub schema_scope: String,
     pub may_store_schemas: bool,
 }

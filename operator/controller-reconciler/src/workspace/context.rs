@@ -58,8 +58,9 @@ pub trait HostReader: Send + Sync {
         commit: &str,
     ) -> Result<Restoration, String>;
 
-    /// Whether a pull request whose head has a successful status for another target branch was merged since
-    /// the Workspace was up to date.
+    /// Whether `revision` contains a *foreign merge* that is newer than the Workspace's synced revision. That is a pull
+    /// request that was merged with a successful commit status for another target branch, and so without this
+    /// Workspace's preview.
     ///
     /// Pull requests with a number in `previewed` do not count. `None` means that the search is unfinished, and the
     /// next call continues it.
@@ -128,7 +129,7 @@ pub struct Options {
     /// The name of the ValidatingAdmissionPolicy, and of its binding, that verifies approvers.
     pub admission_policy: String,
     pub admission: crate::policy::Admission,
-    /// Whether plans are held if the operator may not list PlanPolicies or PlanApprovals.
+    /// Whether plans are held if the operator lacks the permission to list PlanPolicies or PlanApprovals.
     pub require_policy_access: bool,
     pub host_reader: Option<Arc<dyn HostReader>>,
     pub revision_reader: Option<Arc<dyn RevisionReader>>,
@@ -209,18 +210,20 @@ impl Context {
         self.policies.read(&self.cached_client, namespace).await
     }
 
-    /// The keys that authenticate PullRequests. Their name is not a valid UID, so no Workspace has the same
-    /// keys.
+    /// The keys that authenticate PullRequests. A Workspace's keys are derived from its UID, and these from a name that
+    /// is not a valid UID, so no Workspace has the same keys.
     pub fn pull_request_keys(&self) -> WorkspaceKeys {
         self.key.workspace("pull-requests")
     }
 
-    /// The keys of the files that belong to a Workspace's state. They are the same for its successor.
+    /// The keys of the files that belong to a Workspace's state. They are derived from the state's location, so a later
+    /// Workspace with the same state has the same keys.
     pub(super) fn file_keys(&self, workspace: &WorkspaceRef) -> Option<WorkspaceKeys> {
         Some(self.key.workspace(&kept_files::key_name(workspace)?))
     }
 
-    /// Holds the copy of a Workspace's referenced objects, which is encrypted like a plan.
+    /// The store for a copy of the Secrets, ConfigMaps and ProviderConfigs that a Workspace refers to. A destroy uses
+    /// that copy if the originals are already deleted. The copy is encrypted like a plan.
     pub(super) fn retained_store(&self, client: &Client, workspace: &WorkspaceRef) -> PlanStore {
         let owner = workspace.owner_reference();
         PlanStore::new(client, &self.key, &workspace.namespace, owner).without_owner()

@@ -24,14 +24,15 @@ pub(super) enum Decision {
         delete_state: bool,
     },
     RemoveFinalizer,
-    /// Record that a user has checked these uncertain changes.
+    /// Record that a user has checked these changes, whose outcome an interrupted apply left unknown.
     Settle(Vec<String>),
     /// Rewrite the state, its journal and its history with the active key.
     Reencrypt,
     /// Copy the holds to the state. This happens only when no other run is due, and does not affect the
     /// conditions.
     StoreHolds,
-    /// Check the state's replica, and write it if necessary. Like `StoreHolds`, this yields to other runs.
+    /// Check the *replica*, which is the copy of the state in an external backend, and write it if necessary. Like
+    /// `StoreHolds`, this yields to other runs.
     Replicate,
     /// Fetch or poll the source for a plan of this kind.
     Fetch(PlanKind),

@@ -22,9 +22,10 @@ pub const TOP: &str = "/\u{2}";
 /// The only segment of [`TOP`].
 pub(super) const TOP_NAME: char = '\u{2}';
 
-/// The number of combinations above which strings that cannot leave a directory count as unknown.
+/// The limit on the combinations of possible strings. Above it, the strings that fail `Text::can_leave` are replaced by
+/// one unknown string.
 pub(super) const MAX_COMBINATIONS: usize = 1024;
-/// The number of keys of a map above which those that cannot leave a directory count as unknown.
+/// The same kind of limit for the possible keys of a map.
 const MAX_MAP_KEYS: usize = MAX_COMBINATIONS / 16;
 /// The approximate size of a string or key, excluding its contents.
 const NODE_BYTES: usize = 64;
@@ -52,7 +53,7 @@ impl Text {
         !self.text.contains(UNKNOWN)
     }
 
-    /// Whether it can be part of a path outside the directory in which that path starts.
+    /// Whether a path that contains this string can lead out of the directory in which the path starts.
     pub fn can_leave(&self) -> bool {
         self.text.contains("..") || self.text.contains(TOP)
     }
@@ -60,7 +61,8 @@ impl Text {
 
 /// The union of all values of an expression, over all instances and both branches of each condition.
 ///
-/// Indexing retains the strings, so a collection whose structure is lost can be represented by its strings alone.
+/// If the analysis loses the structure of a collection, it represents the collection by a flat set of all its strings.
+/// Indexing such a set returns the whole set, because any of the strings could be the member.
 #[derive(Clone, Debug, Default)]
 pub struct Values(Rc<Node>);
 
@@ -174,7 +176,7 @@ impl Values {
 
     /// A map in which each of the keys can have any of the values.
     pub fn map(keys: &Self, values: &Self) -> Self {
-        // Each key repeats the values, so large values allow only one.
+        // Each key repeats the values. If those are large, lower the limit on the keys to one.
         let is_large = values.bytes() > NODE_BYTES * MAX_COMBINATIONS;
         let max_keys = if is_large { 1 } else { MAX_MAP_KEYS };
 
@@ -279,7 +281,8 @@ impl Values {
         Self::of_texts(operands.iter().flat_map(Self::all_texts)).or(Self::unknown())
     }
 
-    /// The members with the `wanted` keys. The result includes the strings, which can stand for a collection.
+    /// The members with the `wanted` keys. The result also has the strings of `self`, because they may represent a
+    /// collection whose structure was lost.
     fn select(&self, wanted: impl Fn(&Key) -> bool) -> Self {
         let entries = self.0.entries.iter().filter(|(key, _)| wanted(key));
         let own = Self::of_texts(self.texts().iter().cloned());
@@ -310,7 +313,8 @@ impl Values {
         Self::new(self.texts().clone(), entries).or(nested.unwrap_or_default())
     }
 
-    /// The keys of a map. Those of a list are unknown, and a set's are its elements.
+    /// The possible keys: the names of a map's members, or the elements of a set. The indexes of a list are not
+    /// tracked.
     pub(super) fn keys(&self) -> Self {
         let keys = self.0.entries.iter().map(|(key, inner)| match key {
             Key::AnyElement => Self::of_texts(inner.texts().iter().cloned()),

@@ -55,8 +55,10 @@ pub(crate) fn is_opaque(value: &Value) -> bool {
     }
 }
 
-/// The elements of a list, set or tuple, if their number is certain. An unknown tuple has unknown elements, which lets
-/// a function's implementation also serve as its type rule.
+/// The elements of a list, set or tuple, if their number is certain.
+///
+/// An unknown tuple yields one unknown value for each element type. A function's implementation can therefore also run
+/// on such a tuple, to compute the type of its result.
 pub(crate) fn items(value: &Value) -> Option<Cow<'_, [Value]>> {
     match value.data() {
         Data::Unknown(Type::Tuple(types), _) => Some(types.iter().cloned().map(Value::unknown).collect()),

@@ -2,6 +2,9 @@
 //!
 //! Targeting a resource includes its dependencies, and excluding one omits its dependents. A root output remains if all
 //! its resources do. Individual instances are filtered later, when the walk expands a resource.
+//!
+//! An *orphan* is a resource that is in the state but not in the configuration. A module is retained as a whole if its
+//! `Close` node is, because that node depends on everything in the module.
 
 use std::collections::HashSet;
 
@@ -20,8 +23,9 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
 
     let mut retained = graph.transitive_dependencies(selected_resources(graph, inputs));
 
-    // A resource includes its action triggers, which may depend on further resources. A whole module includes its
-    // orphans, although the graph of an apply has no edge to them.
+    // Add the nodes that accompany the retained ones, until none is missing. A retained resource brings its action
+    // triggers, which may depend on further resources. A module that is retained as a whole brings its orphans, because
+    // the graph of an apply has no edge to them.
     loop {
         let is_missing = |node: &&Node| match node {
             Node::Trigger(resource, ..) => {
@@ -41,6 +45,7 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         retained.extend(graph.transitive_dependencies(missing));
     }
 
+    // Whether the selection leaves out any instance of the orphan.
     let is_partial = |orphan: &AbsResource| {
         stored_instances(orphan, inputs.state).any(|instance| !inputs.selection.includes_directly(&instance))
     };

@@ -99,9 +99,10 @@ impl SourceView {
         self.paths().any(|pattern| pattern == "." || is_below(pattern))
     }
 
-    /// Whether the run would receive `path` or something below it, if it existed. `cause` says what kind of
-    /// entry is at `path`.
+    /// Whether the view selects `path` or could select something below it. `path` names an entry that may be omitted,
+    /// and `cause` distinguishes a submodule, which is always a directory, from other entries.
     pub fn overlaps(&self, path: &str, cause: Omission) -> bool {
+        // Whether a selected path can be at or below `path`.
         let leads_into = |pattern: &str| match pattern.split_once(Self::WILDCARD) {
             Some((start, _)) => is_within(start, path) || path.starts_with(start),
             None => is_within(pattern, path),

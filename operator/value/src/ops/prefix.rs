@@ -123,8 +123,9 @@ fn is_inert(c: char) -> bool {
 
 /// Truncates a prefix to at most `max_bytes`, with the same result as go-cty's MessagePack encoder.
 ///
-/// A cut between characters is followed by [`safe_prefix`]. A cut inside a character keeps the preceding text, except
-/// for a final sequence that could compose.
+/// If `max_bytes` falls between two characters, the result is the [`safe_prefix`] of the text before that position. If
+/// it falls inside a character, that character is dropped. So is the preceding combining sequence, if it could compose
+/// with more text.
 pub(crate) fn shorten_prefix(prefix: &str, max_bytes: usize) -> String {
     let cut = &prefix[..prefix.floor_char_boundary(max_bytes)];
     if cut.len() == max_bytes {

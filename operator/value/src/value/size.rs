@@ -1,4 +1,7 @@
 //! Estimates of a value's memory use, for enforcing limits.
+//!
+//! The basic estimate is the *weight*. Values share strings and collections through `Arc`, so the weight, which counts
+//! a shared part each time it occurs, can far exceed the allocated memory.
 
 use std::sync::Arc;
 

@@ -62,12 +62,13 @@ fn changes(hold: &Hold) -> String {
     }
 }
 
-/// Explains how to end the hold. A command that does so skips a review, so it appears within the sentence, and not on a line
-/// of its own that invites copying.
+/// Explains how to end the hold. A command that ends it lets the changes skip their review. The command therefore
+/// appears within the sentence, because a line of its own would invite copying.
 fn remedy(workspace: &Workspace, hold: &Hold) -> String {
     let run = |verb: &str, arguments: &[&str]| {
         format!("run `{}`", plugin_command(verb, &key(workspace), arguments))
     };
+    // The latest plan has nothing to apply, but it did not read every object. Ending the hold takes a full plan.
     let awaits_full_plan = workspace.spec.mode == Mode::Manage
         && plan::current(workspace)
             .is_ok_and(|plan| plan.minimal_refresh && plan.standing != Standing::Pending);

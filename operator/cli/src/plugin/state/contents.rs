@@ -1,4 +1,4 @@
-//! Reads a Workspace's state with the user's own permissions, and `kubectl ashlar state list`.
+//! Reads a Workspace's state with the user's own permissions, and implements `kubectl ashlar state list`.
 
 use anyhow::{Context, ensure};
 use ashlar_addr::Target;

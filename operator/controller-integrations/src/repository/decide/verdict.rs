@@ -1,6 +1,9 @@
 //! Derives the result of a pull request from what is known about each Workspace.
 //!
 //! A success is a proof: every Workspace that follows the target branch was previewed, or is shown to be unaffected.
+//!
+//! Each piece of *evidence* has a *finding*: proven, unknown or failed. The worst finding determines the result. An
+//! *entry* is the record of one Workspace's preview in the status of the pull request.
 
 use ashlar_api::{PreviewResult, WorkspacePreview};
 
@@ -65,6 +68,7 @@ fn gather<'a>(
     if has_followers && !request.is_compared() {
         evidence.push(PreviewEvidence::Unknown(UNCOMPARED));
     }
+    // A preview is queued, because the limit on previews is reached.
     if awaits_place(request) {
         evidence.push(PreviewEvidence::Unknown(AT_LIMIT));
     }

@@ -3,7 +3,8 @@
 //! It follows a dependency into another namespace only where `spec.outputs.shareWith` allows the dependent to read it.
 //!
 //! A *report* is the comment and the commit statuses of a pull request. Its *omissions* are the Workspaces that the
-//! merge may change without a preview, which `decide::coverage` derives from the links that are read here.
+//! merge may change without a preview, which `decide::coverage` derives from the links that are read here. A *link*
+//! leads from a Workspace to one of its dependencies, which is also called an *upstream*.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,7 +29,7 @@ use crate::{
     task::Task,
 };
 
-/// Further dependencies in other namespaces are not read, and count as changed.
+/// How many dependencies in other namespaces are read. Any further ones count as changed.
 const MAX_UPSTREAMS: usize = 500;
 
 /// A dependency in another namespace whose source is or may be this repository.

@@ -80,6 +80,7 @@ impl Operations {
         client: &Client,
         operation: &Operation,
     ) -> kube::Result<Option<String>> {
+        // A test object with a false requester. The admission policy is enforced only if it denies this object.
         let forged = OperationSpec {
             workspace: "identity-check".to_owned(),
             requester: "ashlar:identity-check".to_owned(),

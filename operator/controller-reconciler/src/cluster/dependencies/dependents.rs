@@ -1,7 +1,11 @@
 //! Finds the Workspaces whose resources may use those of a Workspace that is about to be destroyed.
 //!
-//! The destroy waits for these *dependents*, even if they cannot be decoded. A namespace *consents* to dependents in another one
-//! by listing it in `spec.outputs.shareWith`. Only such namespaces are searched, and each is read when the search reaches it.
+//! The destroy waits for these *dependents*, even if they cannot be decoded. A Workspace *consents* to dependents in
+//! another namespace by listing that namespace in `spec.outputs.shareWith`. Only its own namespace and those with
+//! consent are searched, and each is read when the search reaches it.
+//!
+//! A state is *handed over* if a user deleted its Workspace but kept the resources for a later Workspace. A state's
+//! *former owners* are the Workspaces that were deleted without destroying it. Dependents may still use their names.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -236,7 +240,8 @@ pub(crate) async fn find_unshared(
         }
     }
 
-    // A Workspace without resources can pass the outputs on to a third namespace.
+    // A Workspace without resources counts too if it shares its outputs with another namespace, because it can pass
+    // values on to Workspaces there.
     let may_use = |node: &Node| node.may_have_resources || (node.namespaces.len() > 1 && !node.is_destroyed);
 
     let mut found = Vec::new();
@@ -351,6 +356,8 @@ impl StateOwners {
 
         let record = StateRecord::parse(state.record.as_deref());
         let former_owners = &record.baseline.former_owners;
+        // A Workspace that has inherited a state, but has not yet reported it in its status, takes its dependencies
+        // from the state's record.
         let is_inherited = !self.exists(owner) || (owner.name == node.key.name && !former_owners.is_empty());
         if is_inherited && lacks_state(workspace) {
             node.applied.extend(record.dependencies);
@@ -391,7 +398,9 @@ fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, Un
 
 /// Whether the destroy of `dependent` waits for that of `own` in turn, directly or through other destroys.
 ///
-/// A cycle is broken at its references that were never applied, if it has any. The resources are then still destroyed in order.
+/// If so, `own` does not wait for `dependent`. A cycle is broken at a reference that was never applied, if it has one.
+/// For example, A has applied a plan that uses B, and B only declares a dependency on A. Then B waits for A, but A does
+/// not wait for B, so the resources are still destroyed in order.
 fn is_deadlock(own: &Node, dependent: &Node, namespaces: &Namespaces) -> Result<bool, UnreadNamespace> {
     let is_applied = dependent.has_applied(own);
     let mut pending = vec![dependent];
@@ -415,8 +424,9 @@ fn is_deadlock(own: &Node, dependent: &Node, namespaces: &Namespaces) -> Result<
     Ok(false)
 }
 
-/// The Workspaces that depend on `own` and may have resources, directly or through dependents without any. Each comes with the
-/// name under which it may be reported.
+/// The Workspaces that depend on `own` and may have resources. The search continues through dependents that have no
+/// resources. Each result has the key to report: its own, or, if `own` does not share with its namespace, that of the
+/// last Workspace on the way whose namespace `own` does share with.
 fn users<'a>(
     own: &'a Node,
     namespaces: &'a Namespaces,
@@ -432,7 +442,9 @@ fn users<'a>(
             };
 
             for node in nodes {
-                // If an edit has reversed a dependency, follow the applied direction to avoid a deadlock.
+                // An edit may have reversed a dependency: `node` now declares `own`, but the resources of `own` still
+                // use `node`. If `node` is being destroyed too, it waits for `own`, so waiting for it would be a
+                // deadlock.
                 let goes_last = node.is_destroyed && own.has_applied(node);
                 if goes_last || !node.uses(used) || !seen.insert(&node.key) {
                     continue;

@@ -1,6 +1,7 @@
 //! Finds what the newest revision of a Helm release shows about a deleted Workspace.
 //!
-//! A release contains its values and Secrets, so neither it nor an error of its decoders is reported.
+//! A release contains the chart's values and Secrets. Neither its content nor a decoding error, which could quote that
+//! content, is ever reported.
 //!
 //! The result is a *finding*, which `intent` combines with those of the other tools; see the [parent module](super). If
 //! the release's manifest still lists the Workspace, that is *evidence* that its resources are still wanted.
@@ -59,8 +60,8 @@ pub(super) async fn read(
     deletion: &Deletion<'_>,
 ) -> Result<ToolFinding, String> {
     let workspace = key_of(deletion.workspace);
-    // A release in a terminating namespace is about to be deleted too, although the admission policy delays that. It is
-    // no evidence that such a release still lists the Workspace.
+    // A release in a terminating namespace is about to be deleted too, although the admission policy delays that. Such
+    // a release may still list the Workspace, but that does not show that the resources are wanted.
     let is_deleted = deletion.terminating.is_some() && release.namespace == workspace.namespace;
 
     match read_newest(client, release, &workspace).await {
@@ -101,7 +102,8 @@ async fn read_newest(
     let desired = find_workspaces(&manifest, &release.namespace, workspace);
     let is_listed = desired.contains(&watch_key(workspace));
     Ok(Some(ToolFinding {
-        // Helm stores a revision before it applies it, so no write is later than the newest one.
+        // The time says how recently the owner compared its manifests with the cluster. Helm stores a revision before
+        // it applies it, so the newest revision is never out of date.
         owner: Owner::Active(Some(Timestamp::MAX)),
         evidence: is_listed.then(|| SuccessorEvidence::Listed(release.clone())),
         desired,

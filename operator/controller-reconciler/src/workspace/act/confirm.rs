@@ -5,6 +5,10 @@
 //!
 //! For an apply, the reconciler reads everything again without its cache, and decides again. It then either records a Run and
 //! confirms, or cancels. A run that gets no answer in two minutes releases the lock.
+//!
+//! *Later revisions* are those that appeared in the source after the fetched one. Such a revision is *unrelated* if it
+//! has the same files for this Workspace. The gate first assumes that all of them are unrelated, and that assumption is
+//! then checked with the source's server.
 
 use ashlar_api::{PlanKind, Workspace};
 use ashlar_controller_model::run::request::{Precondition, RunInfo, RunKind};
@@ -141,11 +145,12 @@ fn observe_assuming_unrelated(mut snapshot: Snapshot<'_>, memo: Memo) -> Box<Gat
     })
 }
 
-/// Whether the reconciler would request `run` again, if a check of the source found nothing new.
+/// Whether the reconciler would request `run` again, assuming that the source has no relevant new revision.
 ///
-/// Such a check is due after a restart, a wait in the queue or for the lock, or a request such as a webhook. So this
-/// decides twice: as things are, and as if the check had been made. The second decision counts. If the two differ, the
-/// latest revision is added to those that the caller must check.
+/// A check of the source is due after a restart, a wait in the queue or for the lock, or a request such as a webhook. A
+/// due check can stop the apply, so this function decides twice: on the actual observation, and as if the check had
+/// found nothing. It returns the result of the second decision. If the two differ, the apply depends on the check, and
+/// `includes_latest` makes the caller check the latest revision.
 fn requests_same_apply(input: &mut GateInput, run: &RunInfo) -> bool {
     let observed = &mut input.observed;
     let unchecked = decide_under_lock(&observed.observation);

@@ -1,9 +1,11 @@
 //! Determines whether the fetched source is recent enough to plan. Pure.
 //!
-//! A user who edits the spec or the state has often just pushed a matching commit. So the branch or tag is
-//! checked once for each generation, set of variables, Operation and request of a dependent, in addition to
-//! the polls. It is checked again before an apply that has waited, if that deletes objects or relies on a
-//! preview's approval; see [`Recheck`].
+//! A user who edits the spec or the state has often just pushed a matching commit. So, in addition to the polls, the
+//! branch or tag is *checked* for a new revision after each of these: a new generation, a change of the variables, a
+//! new Operation, and a request through the annotation `ashlar.dev/check-source`, such as that of a dependent.
+//!
+//! An apply that has waited needs a second check if it deletes objects or relies on a preview's approval; see
+//! [`Recheck`].
 
 use std::time::Duration;
 
@@ -28,9 +30,9 @@ const RELOAD_INTERVAL: Duration = Duration::from_secs(300);
 
 /// Updates `status.source.checkedFor`, and returns the value that it must have for the source to count as checked.
 ///
-/// That value is a hash of everything whose change needs a new check. Normally, a fetch stores it in the field. This
-/// function stores it if no fetch is needed, and clears the field if it has another value. Returns `None` for a source
-/// that is pinned to a commit or a digest, which needs no check.
+/// That value is a hash of everything whose change needs a new check. Normally, a fetch stores the hash in the field.
+/// This function stores it only if no fetch is needed, and otherwise clears an outdated hash. Returns `None` for a
+/// source that is pinned to a commit or a digest, which needs no check.
 pub(crate) fn update_checked_for(
     status: &mut WorkspaceStatus,
     workspace: &Workspace,
@@ -53,8 +55,8 @@ pub(crate) fn update_checked_for(
 
     let is_spec_handled = generation == Some(status.observed_generation);
     if let Some(status) = &mut status.source {
-        // Skip the fetch if Flux watches the source, or after an upgrade, when all Workspaces would fetch
-        // together.
+        // Skip the fetch if Flux watches the source. Also skip it if an earlier release wrote the status without this
+        // field, because all Workspaces would otherwise fetch together after an upgrade.
         let is_checked_by_flux = source.is_watched() && source.error().is_none() && !source.awaits_flux();
         let is_from_earlier_release = status.checked_for.is_none() && is_spec_handled;
         if is_checked_by_flux || is_from_earlier_release {
@@ -98,7 +100,7 @@ pub(crate) fn observe(
     // The second check, after a wait.
     let recheck = match memo.recheck {
         _ if source.poll_interval.is_none() => Recheck::NotNeeded,
-        // The failed request has changed, for example by new credentials.
+        // The failure no longer applies, because the fetch request has changed, for example by new credentials.
         Recheck::Failed if failure.is_none() => Recheck::Due,
         recheck => recheck,
     };
@@ -109,8 +111,9 @@ pub(crate) fn observe(
     let is_flux_behind =
         source.awaits_flux() || (source.is_watched() && has_waited && source.error().is_some());
 
-    // A source that is not polled is still fetched again after a failure, because an upgraded operator may load more
-    // modules from the same revision. Only a fetch records them, or clears the failure of a fetch.
+    // A source that is not polled is still fetched again after a fetch has failed, or a run has failed to load its
+    // files. An upgraded operator may load more modules from the same revision, and only a fetch records those modules.
+    // Likewise, only a fetch clears the failure of an earlier fetch.
     let reload_interval = (source.request.reloads || failure.is_some()).then_some(RELOAD_INTERVAL);
     let interval = source.poll_interval.or(reload_interval);
     let freshness = match (interval, failed_check.or(failed_recheck)) {

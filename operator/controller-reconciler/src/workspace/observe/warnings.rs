@@ -32,7 +32,7 @@ pub(crate) type OutputNames = BTreeMap<WorkspaceKey, Vec<Arc<str>>>;
 /// What the spec is compared with.
 pub(crate) struct WarningFacts<'a> {
     pub(crate) namespace: &'a str,
-    /// Whether an editor of the Workspace cannot remove the need for an approval.
+    /// Whether the need for an approval is enforced, so that an editor of the Workspace cannot remove it.
     pub(crate) is_gate_enforced: bool,
     /// Whether a sync could destroy the resources without approval, because the operator cannot read the Argo CD
     /// Application to recognize a rename or a move. `None` if that is unknown.
@@ -52,8 +52,8 @@ pub(crate) struct WarningFacts<'a> {
 /// A warning that may apply.
 struct Candidate {
     warning: LastingWarning,
-    /// Whether it applies. With `None`, that is unknown: the warning is shown if it was before, so that it does not
-    /// disappear and cause another event when it returns.
+    /// Whether the warning applies, or `None` if that is unknown. In that case, a warning that was shown before
+    /// remains. If it disappeared, its return would cause another event.
     applies: Option<bool>,
 }
 
@@ -76,7 +76,8 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Warni
 
     let mut texts = gate_settings(spec, facts);
     texts.extend(run_settings(spec));
-    // The actions of earlier releases ignore the condition `ActionsUnsafe`.
+    // An Argo CD action can change some variables, which the condition `ActionsUnsafe` reports. The action scripts of
+    // earlier releases ignore that condition, so warn as well.
     if facts.has_application {
         texts.extend(lossy_variables::describe(spec));
     }
@@ -275,7 +276,7 @@ fn is_about(warning: &LastingWarning, key: &WorkspaceKey, output: &str) -> bool 
 
 /// The entries of `spec.outputs.include` that the state lacks.
 fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &WarningFacts<'_>) -> Vec<Candidate> {
-    // The outputs of a trial are not known here.
+    // In a *trial*, plans use the state in the module's backend. The outputs of that state are not known here.
     if status.backend.is_some() {
         return Vec::new();
     }

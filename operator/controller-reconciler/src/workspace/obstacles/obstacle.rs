@@ -17,8 +17,8 @@ pub(crate) struct Obstacle {
     pub(crate) stops: Stops,
     pub(crate) reason: Reason,
     pub(crate) message: String,
-    /// Whether `message` needs no advice, or has its own, as an error does. The condition then omits the
-    /// remedy.
+    /// Whether `message` is complete without the remedy, because it needs no advice or includes its own, as an error
+    /// message does. The condition then omits the remedy.
     pub(crate) is_complete: bool,
     /// Who can remove the obstacle, such as an editor or an approver.
     pub(crate) removed_by: Remover,
@@ -46,7 +46,8 @@ pub(crate) enum Stops {
     Work,
     /// Like `Work`, but the source is still fetched.
     Task,
-    /// The runs that take the state lock, and possibly the release of a deleted Workspace.
+    /// The runs that take the state lock. With `and_release`, also the last steps of a deletion: releasing the state
+    /// and removing the finalizer.
     Locking {
         and_release: bool,
     },
@@ -86,7 +87,7 @@ pub(crate) enum Event {
     WarningAs(Reason),
 }
 
-/// When to look again, because no watch may report that the obstacle has ended.
+/// When to reconcile again. The obstacle may end without an event from any watch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Poll {
     /// After `spec.interval`.

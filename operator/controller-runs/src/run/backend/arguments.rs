@@ -42,7 +42,8 @@ impl Arguments {
             .values()
             .filter(|value| !value.marks_deep().is_empty());
         for secret in marked.flat_map(|value| withheld::strings("", value)) {
-            // Messages name the state's object, whose name has the prefix without the slashes around it.
+            // A secret argument may be a path prefix such as `/team/`. Messages show it within the name of the state's
+            // object, where it lacks the outer slashes.
             redactor.add_with_parts(secret.text.trim_matches('/'));
         }
         redactor

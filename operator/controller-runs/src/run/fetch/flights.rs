@@ -84,16 +84,17 @@ impl<T, E> Flight<T, E> {
 pub(super) enum Accept {
     /// A flight that began after this time. It suits results that can change, such as the revision of a branch.
     BegunAfter(Instant),
-    /// Any flight, except one that has failed and did not begin after this time. It suits results that never change.
+    /// Any flight that has succeeded or is in progress. A failed flight is joined only if it began after this time. It
+    /// suits results that never change.
     Immutable(Instant),
-    /// Like `Immutable`, but the time also applies to an execution in progress, which may hang.
+    /// Like `Immutable`, but a flight in progress must also have begun after this time, because an older one may hang.
     SucceededOrBegunAfter(Instant),
 }
 
 pub(super) type Flights<K, T, E, const CAPACITY: usize> = Recent<K, Arc<Flight<T, E>>, CAPACITY>;
 
 impl<K: Ord + Clone, T: Clone, E: Clone, const CAPACITY: usize> Flights<K, T, E, CAPACITY> {
-    /// Returns the result of the latest execution if that is acceptable, and otherwise that of `work`.
+    /// Returns the result of the latest flight for `key` if `accept` allows it. Otherwise, begins a flight with `work`.
     ///
     /// If the executing caller is cancelled, a waiting one takes over with its own `work`.
     pub(super) async fn join(

@@ -322,8 +322,8 @@ impl<'a> Names<'a> {
         };
         // Wrap the default of each optional attribute in the objects and lists that lead to it, so that it has the
         // shape of the variable. For `object({a = optional(string, "x")})`, that yields `{a = "x"}`.
-        let optional = variable.defaults.iter().flat_map(|defaults| defaults.values());
-        let optional = optional.map(|(steps, value)| {
+        let attribute_defaults = variable.defaults.iter().flat_map(|defaults| defaults.values());
+        let optional = attribute_defaults.map(|(steps, value)| {
             steps
                 .into_iter()
                 .fold(Values::of_value(value, false), |inner, step| match step {
@@ -331,6 +331,7 @@ impl<'a> Names<'a> {
                     None => Values::list(inner),
                 })
         });
+        // If the root module's inputs are incomplete, its variable can also have any other value.
         let other = (address.is_root() && !self.inputs.are_complete).then(Values::unknown);
         Some(Values::union(
             optional.chain(supplied).chain(default).chain(other),

@@ -40,6 +40,7 @@ enum Origin {
 
 /// Decides which outputs of a run's states are withheld.
 pub(in crate::run) struct OutputGuard<'a> {
+    /// The resources and variables from which a secret can reach each output. They are the output's *sources*.
     pub(in crate::run) exposure: Option<&'a Exposure>,
     pub(in crate::run) plan: &'a Plan,
     /// Further secrets without a mark. An apply discovers them as it goes.
@@ -90,8 +91,9 @@ impl OutputGuard<'_> {
     /// The positions that were withheld from an output before the run, if its value is unchanged. The value stays
     /// withheld even if this run no longer knows the secret in it.
     ///
-    /// The exception is a planned value that the configuration publishes with `nonsensitive`, or that a restore withheld
-    /// only as a precaution. The search decides again for such a value.
+    /// There are two exceptions, in which a new search decides. Both apply only if the plan has this value for the
+    /// output. In one, the configuration publishes the value with `nonsensitive`. In the other, a restore withheld it
+    /// only as a precaution.
     fn still_withheld(&self, name: &str, value: &Value, sources: Option<&Sources>) -> Option<&Vec<usize>> {
         let (before, baseline) = self.earlier;
         let is_unchanged = before.outputs.get(name).is_some_and(|old| old.value == *value);
@@ -131,7 +133,8 @@ impl OutputGuard<'_> {
     }
 }
 
-/// Withholds the outputs of `restored` that may contain a secret. Without a configuration, every object is a source.
+/// Withholds the outputs of `restored` that may contain a secret. A restore has no configuration that shows what an
+/// output refers to, so the secrets of every object count.
 pub(in crate::run) fn after_restore(restored: &State, current: &State, baseline: &mut Baseline) {
     let secrets = of_objects(restored, |_| true);
     let contains = secrets.search();

@@ -7,8 +7,8 @@ use ashlar_graph::Graph;
 
 use crate::model::Op;
 
-/// The number of edges between instances of repeated modules above which they share a join. Lowering it changes the
-/// digests of plans.
+/// The instances of repeated modules share a join only if their direct edges would exceed this number. Lowering it
+/// changes the digests of plans.
 pub(super) const MANY_EDGES: usize = 100_000;
 
 /// Creates joins with distinct numbers.

@@ -52,8 +52,8 @@ pub(crate) fn evaluate_in(
         };
         let expansion = match expand_block(block, arguments, module, engine.may_defer) {
             Ok(Expansion::Unknown) => {
-                // An action with unknown instances is deferred. That is unnecessary in a placeholder for unknown module
-                // instances, where nothing can trigger the action.
+                // An action with unknown instances is deferred. The exception is an action in a *placeholder*, which
+                // represents module instances that are not yet known. Nothing can trigger the action there.
                 if !module.address.is_placeholder() {
                     engine.deferrals.lock().defer_node(&Node::Action(action.clone()));
                 }
@@ -89,8 +89,8 @@ pub(crate) fn evaluate_in(
     })
 }
 
-/// The configuration of an evaluated action instance, with `object` as the value of `caller`. Returns `None` if the
-/// action instance does not exist.
+/// The configuration of an evaluated action instance for `caller`, the resource instance that triggers it. Expressions
+/// read `object` under the name `caller`. Returns `None` if the action instance does not exist.
 pub fn config_for_caller(
     engine: &Engine<'_>,
     module: &ModuleValues<'_>,

@@ -37,7 +37,8 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
             Some(WorkspaceHint::Required) if values.contains_key("workspaces.prefix") => {
                 Some(environment.clone())
             }
-            // The names of tagged workspaces are unique in the organization, so they rarely equal the environment's.
+            // HCP Terraform with tags: a workspace's name is unique in the organization, so it rarely equals the
+            // environment's name. Look for a declaration of the workspace in the repository instead.
             Some(WorkspaceHint::Required) => declared(&stack.checkout, environment),
             // The module uses workspaces, and no backend file or setting separates this environment's state.
             Some(WorkspaceHint::Module(_)) if stack.environment.backend.is_empty() => {
@@ -86,7 +87,7 @@ pub(super) fn note_shared(drafts: &mut [Draft]) {
     }
 }
 
-/// The indices of the drafts, for each state that several select.
+/// The groups of drafts that select the same state. Each group has two or more indices into `drafts`.
 fn shared(drafts: &[Draft]) -> Vec<Vec<usize>> {
     let mut groups = BTreeMap::<_, Vec<usize>>::new();
     for (index, Draft { stack, .. }) in drafts.iter().enumerate() {

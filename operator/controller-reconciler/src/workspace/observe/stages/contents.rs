@@ -35,10 +35,12 @@ pub(crate) struct Resolved {
     pub(crate) inputs: Option<Result<String, InputError>>,
     /// The first thing that could not be read.
     pub(crate) unreadable: Option<String>,
+    /// A copy of the referenced objects, to be stored for a later destroy.
     pub(crate) retainable: Option<RetainedInputs>,
     pub(crate) has_unreadable_outputs: bool,
     pub(crate) dependency_outputs: OutputNames,
     pub(crate) decisions: Option<Decisions>,
+    /// The rejections of previews whose holds have ended.
     pub(crate) ended_rejections: EndedRejections,
     pub(crate) missing_repository: Option<String>,
     /// The reconcile requests, as they were before the state's record was restored.
@@ -77,7 +79,8 @@ pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, content
 
             match objects {
                 Ok((objects, configs)) => resolve_inputs(subject, status, &mut found, &objects, &configs),
-                // The RoleBindings of a ServiceAccount are often deleted together with the Workspace.
+                // The RoleBindings of a ServiceAccount are often deleted together with the Workspace. A deletion that
+                // destroys nothing needs no inputs, so they count as missing instead of unreadable.
                 Err(error)
                     if error.is_forbidden() && is_deleted_without_destroy(workspace, &found.stored.state) =>
                 {

@@ -61,7 +61,8 @@ pub(crate) fn collect(
         || annotations.provider_upgrade.is_some();
     let can_store_rejections = stored.is_writable && stored.state.entry_count > 0;
 
-    // The confirmation of an apply can read a change that `suspension::update` has not handled yet.
+    // Assess the suspension again. The confirmation of an apply reads the Workspace without the cache, so it can see a
+    // change that `suspension::update` has not handled yet.
     let verdict = verdict::assess(workspace, stored.record.suspension.as_deref());
     let suspended = spec.suspend || verdict != SuspensionState::Inactive;
     let suspension = match verdict {
@@ -149,7 +150,8 @@ pub(crate) fn collect(
         sync_wait: Default::default(),
     };
 
-    // Every other Workspace of a terminating namespace is about to be deleted.
+    // Every other Workspace of a terminating namespace is about to be deleted too, so none of them can take over or
+    // share the state.
     if observation.is_namespace_terminating {
         observation.successor = None;
         observation.state_sharers.clear();
@@ -158,6 +160,7 @@ pub(crate) fn collect(
 
     annotations.replica_check = replica::check_token(workspace, observation.inputs_digest(), keys);
     let token = annotations.replica_check.as_deref();
+    // Writing the state's replica takes a run, which needs a configuration and credentials.
     let has_files = observation.inputs_digest().is_some() || observation.last_applied.is_some();
     let has_access = has_files && run_inputs.is_some();
     observation.replica = replica::observe(&mut status.replica, &observation, token, has_access);
@@ -177,7 +180,9 @@ fn has_cancelled_hold(status: &WorkspaceStatus) -> bool {
         .any(|hold| hold.reason == Reason::Cancelled.as_str())
 }
 
-/// When to update the state's record, if it has other holds or shared namespaces than the Workspace.
+/// When to update the *record*, which is the data that is stored with the state. It has copies of the holds and of the
+/// *consents*: the namespaces that `spec.outputs.shareWith` lists or once listed. Returns `None` if both copies are
+/// current, or if the state is not writable.
 fn store_holds_at(subject: &Subject<'_>, status: &WorkspaceStatus, stored: &Stored) -> Option<Timestamp> {
     if !stored.is_writable {
         return None;

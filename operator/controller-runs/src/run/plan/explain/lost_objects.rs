@@ -23,19 +23,21 @@ pub(super) fn find(plan: &Plan, inputs: &Comparison<'_>, uncertain: &[Intent]) -
     }
 
     let unexplained = count_unexplained(&missing, uncertain);
-    let mut successful = providers_with_objects(plan);
-    successful.retain(has_account);
+    // The provider configurations that found an object. Each of those probably uses the right account.
+    let mut finders = providers_with_objects(plan);
+    finders.retain(has_account);
     // Whether the selected configurations together have lost several objects, and found none.
     let is_all_missing = |is_included: &dyn Fn(&ProviderConfig) -> bool| {
         let counts = unexplained.iter().filter(|(config, _)| is_included(config));
-        counts.map(|(_, count)| count).sum::<usize>() > 1 && !successful.iter().any(is_included)
+        counts.map(|(_, count)| count).sum::<usize>() > 1 && !finders.iter().any(is_included)
     };
     let is_suspect = |config: &ProviderConfig| match inputs.difference(&config.to_string()) {
         Difference::Inputs => true,
-        Difference::Token if !successful.contains(config) => true,
+        // Only a sensitive or renewed argument differs. That is suspect only if no object was found with it.
+        Difference::Token if !finders.contains(config) => true,
         Difference::Token | Difference::None => {
-            // The inputs look the same, but something else can select another account: for this configuration, for all
-            // configurations of its provider, or for all providers.
+            // Something other than the inputs can select another account. It may affect only this configuration, all
+            // configurations of its provider, or all providers, so each of these sets is tested.
             is_all_missing(&|other| other == config)
                 || is_all_missing(&|other| other.provider == config.provider)
                 || is_all_missing(&|_| true)
@@ -75,15 +77,16 @@ fn count_unexplained<'a>(
     counts
 }
 
-/// Whether the provider's objects belong to an account. Those of a local provider do not, and it also reports an object
-/// as missing when that merely expires.
+/// Whether the provider's objects belong to an account. Those of a local provider, such as `tls` or `time`, do not.
+/// Such a provider also reports an object as missing when the object has merely expired.
 fn has_account(config: &ProviderConfig) -> bool {
     !config.provider.is_builtin() && !config.provider.is_local()
 }
 
 /// The missing objects that belong to an account, each with the provider configuration that did not find it.
 fn missing_objects(plan: &Plan) -> BTreeMap<ResourceInstance, ProviderConfig> {
-    // The configuration may have assigned the resource to another provider configuration.
+    // An edit of the module may have moved a resource to another provider configuration than the state records. The
+    // drift entry names the one that read the object.
     let mut read_with = BTreeMap::new();
     for drift in &plan.drift {
         let address = drift.previous_address.as_ref().unwrap_or(&drift.address);
@@ -116,7 +119,7 @@ pub(super) fn providers_with_objects(plan: &Plan) -> BTreeSet<ProviderConfig> {
             .collect();
     }
 
-    // The state also has the objects that a targeted plan did not read.
+    // Use the changes instead of the state, because the state also has the objects that a targeted plan did not read.
     let found = plan.changes.iter().filter(|change| {
         change.address.resource.resource.mode == ResourceMode::Managed
             && !change.before.is_null()

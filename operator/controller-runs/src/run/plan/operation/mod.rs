@@ -45,8 +45,9 @@ pub(in crate::run) async fn run(
 ) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
 
-    // Reject an impossible copy before taking the lock. Locking writes to the Secret, which another tool may be managing
-    // in `PlanOnly` mode. `plan` repeats this check under the lock.
+    // A `Cutover` or `Recover` copies an external state. If that copy is impossible, reject it before taking the lock:
+    // locking writes to the state Secret, which another tool may be managing in `PlanOnly` mode. `plan` repeats this
+    // check under the lock.
     if params.backend.is_some()
         && let Ok(slot) = session.slot()
         && let Ok(stored) = peek(session.client(), &slot).await
@@ -116,7 +117,8 @@ async fn plan(
     };
     let digest = edit.digest(session, operation, stored);
 
-    // Only an import has a provider's schema for its rules and its diff.
+    // An import has already produced its rule evaluation and its diff, with the provider's schema. Other Operations
+    // have no schema, so both are derived from the states.
     let (evaluation, mut rendered) = match import_report {
         Some(report) => report,
         None => {
