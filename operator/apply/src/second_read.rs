@@ -2,7 +2,8 @@
 //!
 //! Some data sources return a new value at every read, such as a short-lived token. To find such values, the controller
 //! repeats the reads while it computes a plan's digest (`run/plan/digest/further_reads.rs` in
-//! `ashlar-controller-runs`). The reads use the same code as those that precede an apply, which is in `renewal`.
+//! `ashlar-controller-runs`). An apply also reads these data sources again, to give its providers current credentials.
+//! Both use the code in `renewal`.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +24,7 @@ use crate::{
 pub struct Reading {
     /// The plan's refreshed state, with the data sources that were read again.
     pub state: State,
-    /// The arguments of the providers that the plan's apply configures, and of those that the reads needed.
+    /// The evaluated arguments of each provider that the apply would configure, or that a data source needed.
     pub providers: BTreeMap<ProviderConfig, Value>,
 }
 

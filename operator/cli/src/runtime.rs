@@ -2,13 +2,16 @@
 //!
 //! Tokio returns no error when the operating system refuses a thread:
 //!
-//! - While it starts its workers, it panics, and then waits forever for the workers that it has already started.
-//! - If its blocking pool has no thread, it panics in the task that needed one.
-//! - Otherwise it leaves the work in the pool's queue, and tries again only when more work arrives. That work can be a
-//!   name lookup, a write of the state, or the scheduler of a worker that has called `block_in_place`.
+//! - If that happens while Tokio starts its workers, Tokio panics, and then waits forever for the workers that it has
+//!   already started.
+//! - If the blocking pool has no thread at all, Tokio panics in the task that needed one.
+//! - If the blocking pool has only busy threads, Tokio leaves the work in the pool's queue, and tries again only when
+//!   more work arrives. The stalled work can be a name lookup, a write of the state, or the scheduler of a worker that
+//!   has called `block_in_place`.
 //!
-//! A panic hook handles the first case. A watchdog occupies one thread of the pool, which rules out the second case, and
-//! handles the third. Both exit without unwinding, so the state is recovered from its journal as after a crash.
+//! A panic hook handles the first case. A watchdog occupies one thread of the pool, which rules out the second case.
+//! The watchdog also detects the third case. The hook and the watchdog both exit without unwinding, so the state is
+//! recovered from its journal as after a crash.
 //!
 //! Every front end runs under this module, so that no process hangs or panics for lack of a thread. Other threads come from
 //! `thread::Builder`, and its error is handled.
@@ -86,8 +89,8 @@ pub(crate) fn block_on<T>(
         .build()
         .context("Failed to start the async runtime")?;
 
-    // The watchdog ends when this sender is dropped. It is declared after the runtime, so that a panic drops it first.
-    // Otherwise the runtime would wait for the watchdog forever.
+    // The watchdog ends when `running` is dropped. `running` is declared after the runtime, so that a panic drops it
+    // before the runtime. Otherwise, dropping the runtime would wait for the watchdog forever.
     let (running, stopped) = mpsc::channel::<()>();
     runtime.spawn_blocking(move || {
         if let Err(error) = watch_blocking_pool(&stopped, role.max_failed_probes()) {

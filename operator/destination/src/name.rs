@@ -8,8 +8,8 @@
 pub enum Kind {
     /// A token, password, key or client certificate.
     Credential,
-    /// A public value that is renewed with a credential: a CA certificate, a session name, or a credential's ID or
-    /// path.
+    /// A public value that can change when a credential is renewed: a CA certificate, a session name, or a credential's
+    /// ID or path.
     Accessory,
     /// A user name or client ID, which may be issued together with its password.
     User,
@@ -31,7 +31,8 @@ const CREDENTIALS: &str = "accesskey accountkey apikey apitoken assertion auth a
                            keyfile nonce otp pass passcode passphrase passwd password pat privatekey pwd sas secret \
                            secretkey session sig signature sshpass sslcert sslkey sslpassword sslrootcert thumbprint token totp \
                            webhook";
-/// These also count inside a longer word and in the plural, as in `AUTHTOKEN` and `passwords`.
+/// These words also denote a credential at the end of a longer word and in the plural, as in `AUTHTOKEN` and
+/// `passwords`.
 const SUFFIXES: &str = "apikey passwd password secret token";
 /// A name that ends with one of these words refers to a credential instead of containing it.
 const REFERENCES: &str = "arn file files fingerprint name names path thumbprint";
@@ -94,7 +95,8 @@ impl Kind {
             "account" if follows("service") => Self::Role,
             "url" if follows("impersonation") => Self::Role,
             "tags" | "labels" => Self::Tag,
-            // The path of a webhook's URL is itself the credential, and that of a certificate's URL names its owner.
+            // A webhook's URL contains its secret. A certificate's URL names the certificate's owner, so it is part of
+            // that credential.
             "url" | "uri" if follows("cert webhook") => Self::Credential,
             _ if is_in(CREDENTIALS) || has_suffix => Self::Credential,
             _ if is_in(LOCATIONS) => Self::Location,
@@ -113,9 +115,9 @@ pub fn is_selector(name: &str) -> bool {
 
 /// The name that describes the member `key` of a block or map.
 ///
-/// This is normally the key itself. The key `value` says nothing, so it takes `label`, which is the value of its sibling
-/// `name`, as in the header `{ name = "Authorization", value = "..." }`. Without a label, it takes the name of its
-/// container.
+/// This is normally the key itself. The key `value` says nothing about the purpose, so `label` is used instead. `label`
+/// is the value of the sibling member `name`, such as `Authorization` in the header `{ name = "Authorization", value =
+/// "..." }`. Without a label, the name of the container is used.
 pub(crate) fn describing_name<'n>(key: &'n str, label: Option<&'n str>, container: &'n str) -> &'n str {
     match key {
         "value" => label.unwrap_or(container),
@@ -136,7 +138,7 @@ pub(crate) enum Parent {
 }
 
 impl Parent {
-    /// The parent of the members of `name`.
+    /// Descends into the nested block or map `name`, and returns what it passes on to its own members.
     pub(crate) fn enter(self, name: &str) -> Self {
         match (self, words(name).last().map(String::as_str)) {
             (Self::Uniform(_), _) => self,

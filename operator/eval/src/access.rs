@@ -45,12 +45,14 @@ fn byte_order_mark_hint(collection: &Value, name: &str) -> &'static str {
     }
 }
 
-/// Evaluates `collection[key]`. The result keeps the marks of the collection and, except for objects, of the key.
+/// Evaluates `collection[key]`. The result keeps the *marks* of the collection, which flag it as sensitive or
+/// ephemeral. Unless the collection is an object, the result also keeps the marks of the key.
 pub fn index(collection: &Value, key: &Value, span: Span) -> Result<Value, Diag> {
     index_redacted(collection, key, span, Marks::NONE)
 }
 
-/// Like [`index`], but errors treat the key as if it also had the marks `inherited`.
+/// Like [`index`], but error messages treat the key as if it also had the marks `inherited`. They therefore hide a key
+/// that comes from a sensitive value.
 pub(crate) fn index_redacted(
     collection: &Value,
     key: &Value,
@@ -115,8 +117,8 @@ fn key_type(container: &Value) -> Option<Type> {
 
 /// Looks up an element or attribute. Returns `None` if it cannot exist.
 ///
-/// The result has the marks of the container. It also gets `key_marks` if it is an element that is known to exist, but
-/// not if it is an attribute of an object.
+/// The result has the marks of the container. An element that is known to exist also gets `key_marks`. An attribute of
+/// an object never does.
 fn member(container: &Value, key: Key<'_>, key_marks: Marks) -> Option<Value> {
     let unknown = |ty: &Type| Value::unknown(ty.clone());
     let value = match (key, container.data()) {

@@ -1,4 +1,7 @@
-//! The connection to one repository. It selects the API for each operation.
+//! The connection to one repository. Each operation calls the API of the repository's Git host.
+//!
+//! An `Action` describes an operation for error messages. Its description ends with a preposition, because the
+//! repository's name follows.
 
 use std::collections::BTreeMap;
 
@@ -72,8 +75,8 @@ impl Host {
 
     /// All open pull requests that have a head commit, ordered by number.
     ///
-    /// A pull request can be missed if another one closes between two pages. Use [`request`](Self::request) to confirm
-    /// that one is no longer open.
+    /// The list is read in pages. If a pull request closes between two page requests, another one can be missed. Use
+    /// [`request`](Self::request) to confirm that a missing pull request is no longer open.
     pub async fn open_requests(&self) -> Result<Vec<Request>> {
         let session = &self.session;
         let action = session.action(Access::Requests, "list the pull requests of");
@@ -82,7 +85,7 @@ impl Host {
             _ => github::open_requests(session, &action).await?,
         };
 
-        // A pull request that opens between two pages makes another appear on both.
+        // If a pull request opens between two page requests, another one appears on both pages.
         requests.sort_by_key(|request| request.number);
         requests.dedup_by_key(|request| request.number);
         Ok(requests)
@@ -164,8 +167,9 @@ impl Host {
     /// Whether the commits after `merge`, up to `revision`, changed a file of a pull request and then restored its
     /// content, as a revert followed by the same change does. Both arguments are commit IDs.
     ///
-    /// It checks up to 25 files, with two to four requests each, and none if at most one commit follows the merge. For a
-    /// larger pull request, it first checks up to 25 directories, and skips the files in those that no later commit changed.
+    /// This checks up to 25 files, with two to four requests each. It checks no file if at most one commit follows the
+    /// merge. For a pull request with more files, it first checks up to 25 directories, and skips each directory that
+    /// no later commit changed.
     pub async fn restoration(&self, number: i64, merge: &str, revision: &str) -> Result<Restoration> {
         let description = format!("read the history after pull request {number} of");
         let action = self.session.action(Access::Contents, &description);
@@ -245,7 +249,8 @@ impl Host {
 
     /// Where to post a status so that it gates the merge of a pull request whose head is `head`.
     ///
-    /// On GitLab, that is the current pipeline, which takes a request. On the other hosts, it is the commit itself.
+    /// On GitLab, that is the current pipeline, and finding it needs an API request. On the other hosts, it is the
+    /// commit itself.
     pub async fn status_target(&self, number: i64, head: &str) -> Result<StatusTarget> {
         let session = &self.session;
         if session.provider != GitProvider::GitLab {
@@ -267,14 +272,15 @@ impl Host {
         }
     }
 
-    /// The latest state that anyone posted for `context`. It is `None` without a status, and for other states such as
-    /// `skipped`.
+    /// The latest state that anyone posted for `context`, the name of a commit status. It is `None` if there is no such
+    /// status, or if `StatusState` cannot represent its state, such as `skipped`.
     pub async fn status(&self, commit: &str, context: &str) -> Result<Option<StatusState>> {
         let mut states = self.statuses(&StatusTarget::commit(commit), context).await?;
         Ok(states.remove(context))
     }
 
-    /// The latest state of each context that starts with `prefix`. Those with other states, such as `skipped`, are omitted.
+    /// The latest state of each context that starts with `prefix`. A context is omitted if `StatusState` cannot
+    /// represent its state, such as `skipped`.
     pub async fn statuses(
         &self,
         target: &StatusTarget,

@@ -16,9 +16,9 @@
 //! - An apply uses exactly the provider executables that its plan pinned.
 //! - Only a new plan enforces `required_version`. An apply relies on that check.
 //! - In a confined run, functions cannot read outside the source, even through symbolic links ([`RunFiles`]).
-//! - A function that needs a part of the source that the run did not receive ends the run ([`SourceView`]).
-//! - The operator never writes to a directory that a provider can write to, and follows no link out of one
-//!   ([`open_beneath`]).
+//! - A run may receive only part of the source. If a function needs a missing part, the run ends ([`SourceView`]).
+//! - The operator never writes to a directory that a provider can write to, and never follows a symbolic link that
+//!   leads out of such a directory ([`open_beneath`]).
 //! - A confined run reads remote states with only its own variables and files ([`BackendAccess`]).
 //! - Instances, planned values, memory, nesting and time are charged to the run's budget ([`EvaluationLimits`]). The
 //!   first exceeded limit ends the run.

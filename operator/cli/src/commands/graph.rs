@@ -1,4 +1,5 @@
-//! `ashlar graph`: prints the dependency graph, either complete or after one construction pass.
+//! `ashlar graph`: prints the dependency graph. The graph is built in stages, called *passes*, and `--after` prints it
+//! as it is after one of them.
 
 use anyhow::bail;
 use ashlar_config::read_root;

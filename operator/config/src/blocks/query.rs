@@ -31,7 +31,7 @@ pub(crate) const LIST: Shape = Shape {
 };
 
 pub(super) fn list(block: &mut Reader<'_>) {
-    // OpenTofu has no rules of its own for this block.
+    // OpenTofu does not define this block, so it is decoded by Terraform's rules in both dialects.
     block.dialect = Dialect::Terraform;
     let kind = block.label(0).name.clone();
     let name = block.label(1).name.clone();

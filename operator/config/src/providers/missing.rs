@@ -50,8 +50,8 @@ pub fn missing_configurations(tree: &Tree) -> Diags {
     diags
 }
 
-/// Reports the first entry of a `providers` argument that the calling module cannot supply. An inherited configuration
-/// cannot be passed explicitly.
+/// Reports the first entry of a `providers` argument that passes a configuration that the calling module does not have.
+/// A configuration that the calling module only inherits implicitly does not count.
 pub fn missing_provider(tree: &Tree) -> Option<Diag> {
     tree.members.iter().find_map(|(path, member)| {
         let (parent, call) = tree.call(path)?;
@@ -60,7 +60,8 @@ pub fn missing_provider(tree: &Tree) -> Option<Diag> {
     })
 }
 
-/// Checks that the module at `parent` has a configuration that it passes to `child`, the module at `path`.
+/// Checks that the module at `parent` has the configuration that it passes in the entry `passed`. The receiver is
+/// `child`, the module at `path`.
 fn check_passed(
     tree: &Tree,
     parent: &ModuleAddr,

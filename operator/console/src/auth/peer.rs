@@ -12,7 +12,8 @@ use tokio::net::{TcpListener, TcpStream};
 const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
 /// Root is always accepted: it can read the kubeconfig anyway, and it runs the port forwarding of WSL and Docker.
 const ROOT: u32 = 0;
-/// How often the tables are read to find a socket. One read can skip rows while other sockets open and close.
+/// The maximum number of times that the tables are read to find a socket. One read can skip rows while other sockets
+/// open and close.
 const MAX_READS: usize = 5;
 
 pub(crate) struct OwnUserListener(pub(crate) TcpListener);

@@ -47,8 +47,11 @@ impl Activity<'_> {
         self.matching.iter().filter(|run| run.has_status(status)).count()
     }
 
-    /// Whether the search occurs in the text of a Run. Its syntax alone does not show what the user meant, because a name
-    /// such as `env.REGION` or `jane.doe` is also a valid resource address.
+    /// Whether the search term occurs in the text of a Run. If so, the page omits its warning that a search for a
+    /// resource address may be incomplete.
+    ///
+    /// The syntax of the term does not show what the user meant, because a name such as `env.REGION` or `jane.doe` is
+    /// also a valid resource address.
     fn is_text_search(&self) -> bool {
         let search = &self.listing.filter.search;
         self.matching.iter().any(|run| run.mentions(search))
@@ -120,20 +123,21 @@ fn forbidden_namespaces<'a>(scope: &'a [String], fleets: &[Option<Fleet<RunSumma
     forbidden
 }
 
-/// Keeps the Runs whose Workspace has the filter's labels, if the search finds the Run or its Workspace.
+/// Keeps the Runs that meet two conditions: their Workspace has the filter's labels, and the search matches either the
+/// Run or its Workspace.
 fn retain_matching(runs: &mut Vec<&RunSummary>, listing: &Listing) {
     let filter = &listing.filter;
-    let mut is_workspace_found = BTreeMap::new();
+    let mut workspace_matches = BTreeMap::new();
     for summary in listing.all.iter().filter(|summary| filter.has_labels(summary)) {
-        is_workspace_found.insert(
+        workspace_matches.insert(
             (&*summary.key.namespace, &*summary.key.name),
             filter.matches(summary),
         );
     }
 
     runs.retain(
-        |run| match is_workspace_found.get(&(&*run.namespace, run.workspace())) {
-            Some(is_found) => *is_found || run.mentions(&filter.search),
+        |run| match workspace_matches.get(&(&*run.namespace, run.workspace())) {
+            Some(is_match) => *is_match || run.mentions(&filter.search),
             // The Workspace lacks the labels, or no longer exists.
             None => filter.label.is_empty() && run.mentions(&filter.search),
         },

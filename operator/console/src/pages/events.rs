@@ -36,8 +36,8 @@ const MAX_STREAMS_PER_USER: usize = 32;
 const PAUSE: Duration = Duration::from_millis(500);
 const MAX_CHANGES_PER_EVENT: usize = 1024;
 
-/// The objects that a page shows, as the query of its event stream. Without a Workspace or a Run, the topic is all
-/// Workspaces of `namespace`, or of all namespaces if that is empty.
+/// The objects that a page shows. A topic is the query string in the URL of the page's event stream. If it names no
+/// Workspace or Run, it covers all Workspaces of `namespace`, or of all namespaces if `namespace` is empty.
 #[derive(Default, Deserialize, Serialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct Topic {
@@ -150,8 +150,8 @@ pub(super) async fn stream(
         .into_response())
 }
 
-/// Opens the watches for a topic. A page about many Workspaces subscribes to the watches that supply its rows. Any other
-/// page gets watches of its own.
+/// Opens the watches for a topic. A page about many Workspaces subscribes to the *fleets*, which are the shared watches
+/// that already supply its rows. Any other page gets watches of its own.
 async fn open_watches(
     console: &Console,
     access: &Access,

@@ -24,7 +24,9 @@ pub(crate) struct Console {
     pub(super) namespaces: Vec<String>,
     /// The namespace of the kubeconfig's context.
     pub(super) default_namespace: Option<String>,
+    /// The watches of Workspaces that supply the rows of lists, with one watch for each user and namespace.
     pub(super) fleets: Fleets<Summary>,
+    /// Like `fleets`, for Runs.
     pub(super) runs: Fleets<RunSummary>,
     pub(super) diffs: Diffs,
     /// The event streams that each user may still open.
@@ -59,7 +61,7 @@ pub(super) fn check_name(name: &str) -> Result<()> {
 pub(super) struct Target {
     pub(super) namespace: String,
     pub(super) name: String,
-    /// Without its prefix `sha256:`. It is empty if the route has none.
+    /// The digest of a plan, without its prefix `sha256:`. It is empty if the route has no digest.
     #[serde(default)]
     pub(super) digest: String,
 }

@@ -34,7 +34,8 @@ pub struct RunResult {
     /// The state in the module's backend, if the run planned against it.
     #[serde(default)]
     pub backend: Option<BackendStatus>,
-    /// Set if the run tried to check or write the replica.
+    /// Set if the run tried to check or write the *replica*, the copy of the state that `spec.state.replica`
+    /// configures.
     #[serde(default)]
     pub replica: Option<ReplicaReport>,
     /// Whether the run failed to plan a destroy, and the configuration protects a resource with `prevent_destroy`.
@@ -63,7 +64,8 @@ pub enum Outcome {
     /// The source was fetched, or had no newer revision.
     Fetched {
         source: Box<SourceStatus>,
-        /// The `previous_mac` of the request. The reconciler discards the result if the status now has another.
+        /// The MAC in `status.source.seal` when the fetch was requested. If the status now has a different MAC, another
+        /// fetch was recorded meanwhile, and the reconciler discards this result.
         previous_mac: Option<String>,
         #[serde(default)]
         branches: ComparedBranches,
@@ -81,14 +83,14 @@ pub enum Outcome {
         #[serde(default)]
         contents: Option<PlanContents>,
     },
-    /// A drift check found that the latest plan is still valid, and stored no new one. That plan either awaits
-    /// approval, or is empty and was confirmed by an attempt with shared provider processes.
+    /// A drift check found that the latest plan is still valid, and stored no new one. Either the latest plan still
+    /// awaits approval, or it is empty and a first attempt with shared provider processes found no change.
     Rechecked {
         drift: Option<DriftStatus>,
         #[serde(default)]
         contents: Option<PlanContents>,
     },
-    /// `basis` describes the state after the apply.
+    /// The plan was applied. `basis` identifies the inputs, and the state after the apply.
     Applied {
         digest: String,
         basis: Basis,
@@ -99,16 +101,19 @@ pub enum Outcome {
     StateEdited {
         digest: String,
         basis: Basis,
-        /// Whether the Operation only resolved an uncertain change.
+        /// Whether the Operation only resolved a change whose outcome was unknown.
         is_resolution: bool,
     },
     /// An Operation cannot be carried out. This is not a failure of its Workspace.
     OperationFailed(String),
     Reencrypted,
+    /// The Workspace's *holds* were stored with the state. A hold lists changes that need approval in any later plan.
     HoldsStored,
     /// The replica was checked or written. [`RunResult::replica`] reports its condition, which can be a failure.
     ReplicaChecked,
+    /// The journal now records that a user has resolved changes whose outcome was unknown.
     Settled,
+    /// The cleanup for a deleted Workspace has finished.
     Finalized,
 }
 
@@ -116,23 +121,24 @@ pub enum Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PlanContents {
     pub changes: ChangeSet,
-    /// The changes that create missing objects again or drop them from the state, if the objects may only seem to be
-    /// missing because their provider uses the wrong account. Such objects are called *lost*.
+    /// The changes that recreate *lost* objects or drop them from the state. An object is lost if the refresh did not
+    /// find it, but the cause may be that its provider uses the wrong account.
     pub lost_objects: ChangeSet,
-    /// The creations that are held because their objects were lost, and whose objects have since left the state. A
-    /// refresh reads only what the state has, so no plan can show that they exist after all.
+    /// The held creations of lost objects that are no longer in the state. A refresh reads only the objects in the
+    /// state, so no later plan can show that these objects still exist.
     pub dropped_objects: ChangeSet,
     /// The deletions that may result from a file that the operator lost or could not keep.
     #[serde(default)]
     pub lost_files: ChangeSet,
-    /// Whether the module's backend has another writer's state. `None` if the plan did not find that out.
+    /// Whether the module's backend holds a state that another tool wrote. `None` if the plan did not determine that.
     #[serde(default)]
     pub is_backend_changed: Option<bool>,
     /// The moves that the apply would save. Holds follow them to the new addresses.
     pub moves: Vec<Move>,
     /// Whether the plan refreshed every object and deferred nothing.
     pub is_exhaustive: bool,
-    /// If the plan used a minimal refresh, the time of the last full one.
+    /// The time of the last full refresh. It is set only if the plan used a minimal refresh, which skips the objects
+    /// that cannot affect the plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub minimal_since: Option<Timestamp>,
     /// Whether the plan compared the whole configuration with the state, in `Manage` mode.
@@ -141,11 +147,12 @@ pub struct PlanContents {
     /// is stored.
     #[serde(default)]
     pub is_fallback: bool,
-    /// The outputs that the plan of a preview would change, for the previews of its dependents. `None` for other plans,
-    /// and also if a Job of an earlier release planned the preview or it changes too many outputs.
+    /// The outputs that a preview would change. The previews of dependent Workspaces use them as inputs. `None` if this
+    /// plan is no preview, if a Job of an earlier release created it, or if it changes too many outputs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub planned_outputs: Option<PlannedOutputs>,
-    /// What the reviewers of a preview need to know about its approval. The texts contain no values.
+    /// Warnings for the reviewers of a preview about what its digest, and so its approval, covers. They contain no
+    /// values.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notices: Vec<String>,
 }

@@ -40,8 +40,10 @@ impl Branch {
     }
 }
 
-/// The result of comparing the Workspace's branch with those of its dependencies. One spec can name a branch that
-/// another selects as the default, and only a fetch can find that out. A branch in neither set was not compared.
+/// The result of comparing the Workspace's branch with those of its dependencies.
+///
+/// For example, one spec has `branch: main` and another has no `ref`. Only a fetch can show whether `main` is the
+/// default branch. A branch in neither set was not compared.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ComparedBranches {
     pub same: BTreeSet<Branch>,

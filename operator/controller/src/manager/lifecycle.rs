@@ -102,13 +102,14 @@ impl Operator {
         };
 
         let grace = args.shutdown_period();
-        let (stop_tasks, tasks_stopped) = watch::channel(false);
-        let tasks = watches.serve_integrations(&self.services, scopes, &tasks_stopped);
+        let (stop_integrations, integrations_stopped) = watch::channel(false);
+        let integrations = watches.serve_integrations(&self.services, scopes, &integrations_stopped);
 
         let lifecycle = async {
             let serve = async {
-                // Until it has listed the Workspaces, this replica only follows the membership and does not join it. A
-                // replica that cannot list Workspaces must not take any from the others.
+                // `follow` tracks the other replicas, and `maintain` also announces this replica to them. Announce it
+                // only once it has listed the Workspaces: a replica that cannot list them must not take any from the
+                // others.
                 tokio::select! {
                     () = self.readiness.wait() => {}
                     () = membership.follow(&context.ownership) => {}
@@ -121,13 +122,14 @@ impl Operator {
             }
 
             tracing::info!("shutting down; waiting for active runs");
-            // Stop annotating namespaces now, to avoid competing with a new replica that has other settings.
+            // Stop updating the annotations that protect namespaces. A new replica may have other settings, and the two
+            // would overwrite each other's annotations.
             drop(annotating);
             let hand_over = async {
                 context.draining.store(true, Ordering::SeqCst);
-                stop_tasks.send_replace(true);
+                stop_integrations.send_replace(true);
                 membership.leave().await;
-                tasks.join_all().await;
+                integrations.join_all().await;
             };
             // The reconciler keeps running meanwhile, and publishes each result when its run finishes.
             tokio::join!(biased; self.executor.drain(grace), hand_over);

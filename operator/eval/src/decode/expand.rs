@@ -49,9 +49,11 @@ impl Decoder<'_> {
     /// Returns the context that the nested blocks of a body inherit.
     ///
     /// The iterator of a `dynamic` block holds an element without the marks of the `for_each` value. Those marks go to
-    /// the body's own arguments and, if [`Decoder::marks_whole_blocks`] is true, to the whole body. Otherwise nothing
-    /// would mark the nested blocks, so the iterator that they see receives the marks. Terraform omits this step, and
-    /// so reveals the elements of a sensitive `for_each` that nested blocks use.
+    /// the body's own arguments. If [`Decoder::marks_whole_blocks`] is true, they also go to the whole body, which
+    /// covers its nested blocks. If it is false, this function adds the marks to the iterator that the nested blocks
+    /// see.
+    ///
+    /// Terraform omits this step. It therefore reveals an element of a sensitive `for_each` if a nested block uses it.
     fn for_nested_blocks<'b>(&self, context: &BodyContext<'b>) -> BodyContext<'b> {
         let mut locals = context.locals.clone();
         if let Some((_, iterator)) = locals.last_mut()
@@ -108,7 +110,8 @@ impl Decoder<'_> {
         blocks.extend(ops::elements(&collection).chain(placeholder).filter_map(child));
     }
 
-    /// Evaluates `for_each`, and charges the budget for its blocks before they are allocated.
+    /// Evaluates `for_each`. The generated blocks count against the evaluation's memory limit before they are
+    /// allocated.
     fn collection(&self, for_each: &Expr, context: &BodyContext<'_>, diags: &mut Diags) -> Option<Value> {
         let Some(eval) = &self.eval else {
             return Some(Value::dynamic());

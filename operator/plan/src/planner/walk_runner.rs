@@ -2,8 +2,8 @@
 //!
 //! A *walk* visits the nodes of the graph in dependency order (see `walk`). Its [`Engine`] holds the evaluated values
 //! and the running providers, and is closed afterwards. `pipeline.rs` builds the graph and then calls
-//! [`WalkRunner::plan`] or [`WalkRunner::destroy`]. A minimal refresh combines the lower-level methods itself, in
-//! `minimal`.
+//! [`WalkRunner::plan`] or [`WalkRunner::destroy`]. The module `minimal`, which refreshes only the objects that can
+//! affect the plan, calls the lower-level methods directly.
 //!
 //! Behavior reference: Terraform `internal/terraform/context_plan.go`.
 
@@ -74,7 +74,8 @@ impl<'w> WalkRunner<'w> {
         Ok((results, engine.deferrals.into_inner()))
     }
 
-    /// Adds the results for the imports and the removed outputs that have no node.
+    /// Adds the results that the walk cannot produce, because the graph has no node for them: errors for imports into
+    /// undeclared resources, and the removal of outputs that are no longer declared.
     pub(super) fn add_unvisited(&self, results: &mut WalkResults) {
         let Inputs { tree, options, .. } = self.inputs;
         if options.mode == Mode::Normal {
@@ -118,7 +119,8 @@ impl<'w> WalkRunner<'w> {
             merged.merge(&needed);
             (&merged, PlanScope::Only(self.graph))
         };
-        // After a refresh, the moves count as part of the prior state.
+        // The removals report the previous addresses of moved objects only if there was no refresh. After a refresh,
+        // the moves count as part of the prior state.
         let moved = (!refreshes).then_some(&self.moves.from);
 
         let deferral = if refreshes {
@@ -258,7 +260,8 @@ impl<'w> WalkRunner<'w> {
     ) -> Result<WalkResults, Diags> {
         let mut results = self.walk(engine, graph, self.state, scope).await;
 
-        // A run that invokes actions expands too few resources to validate moves.
+        // Validating moves needs the instances of the resources, and a run that invokes actions determines only some of
+        // them.
         if self.inputs.options.invoke.is_empty() {
             into_result(self.moves.validate(&engine.values, &results.expansions))?;
         }
@@ -297,6 +300,7 @@ impl<'w> WalkRunner<'w> {
             });
         }
 
+        // If a provider rejected a block that contains no references, return only the diagnostics and no partial plan.
         match result {
             Ok(results) if engine.has_rejection() => Err(self.with_validation(results.diags)),
             result => result,

@@ -17,7 +17,7 @@ use serde_json::Value as Json;
 
 /// The text that replaces a sensitive value in the JSON of a Plan object.
 const MASK: &str = "(sensitive value)";
-/// How many bytes of a string cost one unit.
+/// How many bytes of a string add one unit to the cost of an evaluation, which is limited.
 const BYTES_PER_UNIT: usize = 32;
 
 pub(crate) type Value = Box<dyn Val>;
@@ -41,9 +41,9 @@ pub(super) enum Obstacle {
 impl Unavailable {
     /// Why the value cannot be used, such as `change.after.id is known only after apply`.
     ///
-    /// The wording must stay as `ashlar_status::released_text::rule_result` has it. The released functions
-    /// `needs_masked_value` and `needs_unknown_value` receive only a `RuleResult`, so they recognize the end of this
-    /// message.
+    /// Do not change the wording: it must match `ashlar_status::released_text::rule_result`. The released functions
+    /// `needs_masked_value` and `needs_unknown_value` receive only a `RuleResult`, so they find the cause by matching
+    /// the end of this message.
     pub(super) fn message(&self) -> String {
         let cause = match self.obstacle {
             Obstacle::Unknown => "known only after apply",
@@ -109,7 +109,10 @@ pub(crate) fn absent(path: &str) -> Value {
     })
 }
 
-/// Converts attribute values. `unknown` and `sensitive` are trees of the same shape, with `true` at the affected values.
+/// Converts the attribute values in `json`, and replaces the unknown and sensitive ones with `Unavailable`.
+///
+/// `unknown` and both trees in `sensitive` have the shape of `json`, with `true` at the affected values. `sensitive`
+/// has the flags from before and after the change, and a flag in either tree masks the value.
 pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&Json; 2]) -> Value {
     if let Some(obstacle) = obstacle_of(json, unknown, sensitive) {
         return Box::new(Unavailable {
@@ -140,7 +143,7 @@ pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&J
 fn obstacle_of(json: &Json, unknown: &Json, sensitive: [&Json; 2]) -> Option<Obstacle> {
     let is_sensitive = sensitive.iter().any(|flag| *flag == true);
 
-    // The mask comes first, because a masked collection is flagged as unknown if any part of it is.
+    // Test for the mask first: a masked collection is also flagged as unknown if any of its parts is unknown.
     if json == MASK {
         Some(Obstacle::Masked)
     } else if unknown == true {
@@ -152,7 +155,7 @@ fn obstacle_of(json: &Json, unknown: &Json, sensitive: [&Json; 2]) -> Option<Obs
     }
 }
 
-/// The value itself, or the content of an optional, if it is unavailable.
+/// Returns the value as an `Unavailable`, if it is one. For a CEL optional, this examines the content.
 pub(super) fn as_unavailable<'a>(value: &'a (dyn Val + '_)) -> Option<&'a Unavailable> {
     match value.downcast_ref::<CelOptional>() {
         Some(optional) => as_unavailable(optional.inner()?),

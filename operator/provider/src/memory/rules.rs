@@ -1,8 +1,9 @@
-//! Decides, without I/O, whether a provider start proceeds, waits or fails.
+//! Decides, without I/O, whether a *start* proceeds, waits or fails. A start is a run's request to launch a provider
+//! process, which needs memory in the container.
 //!
-//! A run can hold processes while it waits to start a further one, so runs could wait for each other forever. To prevent
-//! that, the next start in the queue waits only while memory can still be freed: by an idle process that is stopping, or
-//! by another run that is not waiting. Otherwise, it proceeds even if it does not fit.
+//! A run keeps its processes while it waits to start another. Two runs could therefore wait forever for each other's
+//! memory. To prevent that, the next start in the queue waits only while memory can still be freed: by an idle process
+//! that is stopping, or by another run that is not waiting. Otherwise, the start proceeds even if it does not fit.
 //!
 //! `gate` builds a `Demand` each time that a start polls, and follows its `Decision`.
 
@@ -25,8 +26,8 @@ pub(super) struct Demand {
     pub(super) active: BTreeSet<RunId>,
     /// Runs that have a waiting start.
     pub(super) waiting: BTreeSet<RunId>,
-    /// Runs whose namespace has no process, while another namespace has several runs with processes. They get priority,
-    /// because the runs of that other namespace may never free any memory.
+    /// Runs whose namespace has less than its share of the memory: it has no process, while another namespace has
+    /// several runs with processes. These runs get priority, because the other namespace may never free any memory.
     pub(super) below_share: BTreeSet<RunId>,
 }
 

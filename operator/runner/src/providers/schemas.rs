@@ -1,8 +1,9 @@
 //! Obtains the schemas of a run, in the variants that its configuration and state need.
 //!
-//! Schemas are shared between runs, so they come from a process without tenant data. Some providers make an argument
-//! optional if an environment variable supplies it. If a block omits an argument that the shared schema requires, the
-//! schema is therefore read again in the run's environment, and that result is not shared.
+//! Schemas are shared between runs, so they come from a provider process that has no tenant's environment variables.
+//! However, some providers make an argument optional if an environment variable supplies it. If a block omits an
+//! argument that the shared schema requires, the schema is therefore read again in the run's environment. That second
+//! schema is not shared.
 
 use std::collections::BTreeSet;
 
@@ -31,6 +32,7 @@ pub(crate) async fn load_schemas(
         schemas.insert(provider, schema);
     }
 
+    // The `store` block of `terraform_data` changes plan digests and states, so only a run that needs it gets it.
     let schema_of = |resource: &Resource, config: &ResourceConfig| block_schema(&schemas, resource, config);
     if data_store::is_needed(tree, state, plan, &schema_of) {
         plugins.enable_data_store();

@@ -1,9 +1,12 @@
-//! The messages of the condition `StillDesired`, in which operators up to 0.2.0 recorded their evidence.
+//! Parses the messages that operators up to 0.2.0 wrote in the condition `StillDesired`.
+//!
+//! That condition says that a GitOps tool may still desire a deleted Workspace, so its destroy needs approval. The
+//! *evidence* is the reason to believe so. Those releases recorded it only in the message.
 
 const LOOKALIKE_START: &str = "Workspace \"";
 const LOOKALIKE_END: &str = "\" may replace this one, but ";
 
-/// A phrase from the message of each other kind of evidence.
+/// A phrase from the message of each kind of evidence other than a lookalike.
 const OTHER_PHRASES: [&str; 8] = [
     " still desires this Workspace, so the deletion may be a move or a forced sync.",
     " has not yet created Workspace ",
@@ -18,7 +21,7 @@ const OTHER_PHRASES: [&str; 8] = [
 /// The kind of evidence that a message describes.
 #[derive(Debug, PartialEq)]
 pub enum ReleasedEvidence<'a> {
-    /// This Workspace looks like the successor of the deleted one, but has another state.
+    /// Another Workspace looks like the successor of the deleted one, but uses a different state.
     Lookalike {
         /// The namespace of that Workspace.
         namespace: &'a str,

@@ -25,7 +25,7 @@ use crate::{
     ui::Printer,
 };
 
-/// How often the request is repeated if the operator updates the status meanwhile.
+/// How many times the request is repeated after a conflict, which occurs if the operator updates the status meanwhile.
 const MAX_CONFLICTS: usize = 10;
 
 #[derive(clap::Args)]
@@ -62,7 +62,8 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
     // Read the phase first, because a sync can create the namespace again as soon as its Workspaces are gone.
     let phase = NamespacePhase::read(&client).await;
 
-    // Request every handover before waiting for any, because the end of one deletion can start the destroy of a dependency.
+    // Request every handover before waiting for any. Once a Workspace is gone, a deleted Workspace that it depended on
+    // can start its destroy.
     let mut requested = Vec::new();
     for name in &args.name {
         requested.push(request(&client, name, phase).await?);
@@ -153,8 +154,8 @@ async fn wait_until_gone(client: &Client, workspace: &Workspace, timeout: Durati
     let start = Instant::now();
     let mut was_destroying = false;
 
-    // The name alone does not show that. A sync can create the next Workspace immediately, and another controller's
-    // finalizer can keep this one after the operator has removed its own.
+    // Looking up the name is not enough. A sync can immediately create a new Workspace with that name, so compare the
+    // UID. Another controller's finalizer can keep the old Workspace, so look for the operator's own finalizer.
     let remains = |current: &Workspace| {
         current.uid() == workspace.uid() && current.finalizers().iter().any(|name| name == FINALIZER)
     };

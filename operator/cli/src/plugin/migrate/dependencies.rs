@@ -1,4 +1,4 @@
-//! Maps `dependsOn` and `writeOutputsToSecret`, which connect one stack to others.
+//! Maps `dependsOn` and `writeOutputsToSecret`, which connect a tofu-controller `Terraform` object to others.
 
 use serde_json::{Value as Json, json};
 

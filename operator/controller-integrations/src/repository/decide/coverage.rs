@@ -61,7 +61,8 @@ struct OutputFlow {
 }
 
 impl Coverage<'_> {
-    /// `foreign` has the Workspaces of other namespaces whose outputs may change.
+    /// Lists the omissions of the pull request. `foreign` has the dependencies in other namespaces whose outputs the
+    /// merge may change.
     fn omissions(&self, foreign: &BTreeSet<WorkspaceKey>) -> Omissions {
         let mut unpreviewed: BTreeSet<String> = self.on_target_branch(&self.targets.unpreviewed).collect();
         let terminating: Vec<String> = self.on_target_branch(&self.targets.terminating).collect();
@@ -100,9 +101,13 @@ impl Coverage<'_> {
 
     /// Follows the outputs that may change to the Workspaces that read them.
     ///
-    /// `sources` are the Workspaces without a preview whose outputs may change. The result has only this namespace's Workspaces.
+    /// `sources` are the Workspaces without a preview whose outputs may change. All of their direct and indirect
+    /// readers are uncovered. The result has only this namespace's Workspaces.
     fn follow_outputs(&self, mut sources: BTreeSet<WorkspaceKey>) -> OutputFlow {
         let entries = &self.status.workspaces;
+        // The chain links each dependent that is previewed with planned outputs to its *upstreams*, the Workspaces
+        // whose outputs it reads. If the change affects too many dependents, those in `over_limit` are previewed with
+        // the current outputs instead.
         let chain = Chain::for_previews(&self.targets.workspaces_on(&self.status.target_branch));
         let over_limit = entries.iter().filter(|entry| Caveat::OverLimit.applies_to(entry));
         let over_limit: BTreeSet<&String> = over_limit.map(|entry| &entry.name).collect();
@@ -111,6 +116,7 @@ impl Coverage<'_> {
         for entry in entries.iter().filter(|entry| changes_outputs(entry)) {
             let key = self.key(&entry.name);
             if !chain.is_upstream(&entry.name) {
+                // No preview uses the planned outputs of this Workspace, so all of its readers are uncovered.
                 sources.insert(key);
                 continue;
             }

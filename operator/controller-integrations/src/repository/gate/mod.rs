@@ -1,10 +1,12 @@
 //! Answers the gate's questions about merged pull requests. Any replica can ask, so this does not use the Repository's task.
 //!
-//! This is the reconciler's only contact with a Git host. It asks only about a pending plan, for at most ten seconds each:
+//! This is the reconciler's only contact with a Git host. It asks three questions, only while a plan is pending, and
+//! waits at most ten seconds for each answer:
 //!
 //! - Which reviews does a pull request have?
-//! - Does a later commit revert its merge? The answer is a [`Restoration`].
-//! - Was a pull request merged without a preview of its deletions? That is a *foreign merge*; see `merge_search`.
+//! - Did later commits revert its merge and then make the same change again? The answer is a [`Restoration`].
+//! - Was a pull request allowed to merge by a commit status for another target branch? No preview has then shown its
+//!   deletions. That is a *foreign merge*; see `merge_search`.
 
 mod background;
 mod merge_search;
@@ -37,11 +39,11 @@ use super::connection::connect;
 /// The time limit of one question. It is short, because a reconcile waits meanwhile, and may be confirming an apply
 /// that holds the state lock.
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// When a long search pauses, to be continued by a later call. Reaching [`TIMEOUT`] instead would count
-/// as an outage of the host.
+/// How long one call works on a long search before it pauses, so that a later call continues the search. Reaching
+/// [`TIMEOUT`] instead would count as an outage of the host.
 const PAUSE_AFTER: Duration = Duration::from_secs(5);
 const NO_ANSWER: &str = "The Git host did not answer in time.";
-/// How long a host that has failed is left alone, so that it cannot occupy every worker.
+/// How long a host gets no requests after a failure, so that waiting for it cannot occupy every reconcile worker.
 const BACKOFF: Duration = Duration::from_secs(20);
 const MAX_ANSWERS: usize = 2000;
 
@@ -281,7 +283,7 @@ impl HostReader for GateReader {
 /// The closed pull requests into a Workspace's branch, as its Git host reports them.
 struct HostListing<'a> {
     host: &'a Host,
-    /// The name of the Repository's commit status.
+    /// The name of the Repository's commit status. The status for one target branch is named `CONTEXT/BRANCH`.
     context: &'a str,
     branch: &'a str,
     /// The commit that the Workspace has applied.
@@ -342,22 +344,27 @@ impl HostListing<'_> {
             .await?;
         let mut states = self.host.statuses(&target, self.context).await?;
 
-        // GitLab allows a merge if the latest pipeline has none of the Repository's statuses. The success for this
-        // branch can then only be in an earlier pipeline, so read the statuses of the whole commit.
+        // GitLab allows a merge if the latest pipeline has none of the Repository's statuses. Such a merge is
+        // *ungated*. A successful status for this branch can then only be in an earlier pipeline, so read the statuses
+        // of the whole commit.
         let is_ungated = states.is_empty() && target.pipeline.is_some();
         if is_ungated {
             let commit = StatusTarget::commit(&request.head_commit);
             states = self.host.statuses(&commit, self.context).await?;
         }
 
-        // Such a merge needs a success for this branch, unless the Workspace has never applied a commit. In that case,
-        // the search also finds merges from before the Repository posted its first status.
+        // An ungated merge counts as foreign unless it has a successful status for this branch. A Workspace that has
+        // never applied a commit is exempt, because its search also finds merges from before the Repository posted any
+        // status.
         let needs_proof = is_ungated && self.synced.is_some();
         Ok(is_foreign(&states, self.context, self.branch, needs_proof))
     }
 }
 
-/// Whether a commit with these `states` lacks a success for `branch`, and has one for another target or `needs_proof`.
+/// Whether the `states` of a commit's statuses show a foreign merge into `branch`.
+///
+/// A successful status for `branch` rules that out. Otherwise, the merge is foreign if the status for another target
+/// branch is successful, or if `needs_proof` is set.
 fn is_foreign(
     states: &BTreeMap<String, StatusState>,
     context: &str,

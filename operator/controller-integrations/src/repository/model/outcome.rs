@@ -1,4 +1,5 @@
-//! Describes what a Workspace has done with a merge. A message names reasons, but quotes no error, because a comment can be public.
+//! Describes what a Workspace has done with a merged pull request. The messages appear in a comment that can be public,
+//! so they name condition reasons but never quote an error.
 //!
 //! The *outcome* is stored in the Workspace's *entry*, which is its preview in the PullRequest's status. Two steps of
 //! the Repository's task call [`Merge::outcome`]: `observe` to learn which facts it must still read, and `decide` to
@@ -26,12 +27,13 @@ const RUNNING: &str = "Planning or applying.";
 /// A merged pull request whose Workspaces have not all finished.
 pub(crate) struct Merge {
     head: String,
+    /// Which Workspaces read the outputs of which others.
     chain: Chain,
     /// The Workspaces that have no final outcome.
     unfinished: BTreeSet<String>,
 }
 
-/// The fact without which an outcome cannot be stated.
+/// A field of `MergeFacts` that the outcome depends on, but that the caller has not read yet.
 #[derive(Debug, PartialEq)]
 pub(crate) enum MissingFact {
     CurrentInputs,
@@ -65,7 +67,8 @@ impl Merge {
         let presumed = progress.describe(LastApply::AfterMerge);
 
         // A dependent looks up to date until it reads the new outputs of its dependencies. Its outcome must not become
-        // final before then, because the approval of its preview would no longer count.
+        // final before then. The approval of its preview stops counting once the outcome is final, so it could not
+        // approve the plan with the new outputs.
         let looks_finished = matches!(presumed.phase, MergePhase::Applied | MergePhase::UpToDate);
         if looks_finished && self.chain.is_dependent(&entry.name) && !progress.has_applied_current_preview() {
             if self
@@ -83,7 +86,7 @@ impl Merge {
             }
         }
 
-        // Only an outcome that names an apply depends on its time.
+        // Only the outcome `Applied` depends on whether the last apply was before or after the merge.
         if presumed.phase == MergePhase::Applied {
             return Ok(progress.describe(facts.last_apply.ok_or(MissingFact::LastApply)?));
         }
@@ -141,6 +144,7 @@ impl Progress<'_> {
             .is_some_and(|plan| !plan.deferred.is_empty())
     }
 
+    /// The outcome if the last applied plan equals a preview of the merged commit, and no deferred changes remain.
     fn applied_preview(&self) -> Option<MergeOutcome> {
         if self.is_deferring() || Caveat::Deferred.applies_to(self.entry) {
             return None;
@@ -167,8 +171,8 @@ impl Progress<'_> {
 
     /// The outcome for a plan that was applied or has no changes.
     ///
-    /// These outcomes are final, and resolve a rejection of the preview. There is none while the Workspace is not
-    /// ready, because it may still have the plan from before the merge.
+    /// These outcomes are final, and resolve a rejection of the preview. Returns `None` while the Workspace is not
+    /// ready, because `plan` may still be from before the merge.
     fn of_finished_plan(&self, plan: &PlanStatus, last_apply: LastApply) -> Option<MergeOutcome> {
         let view = self.view();
         if !view.is_ready() || view.class() == Some(ReasonClass::Suspended) || self.is_deferring() {

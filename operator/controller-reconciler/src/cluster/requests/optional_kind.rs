@@ -10,7 +10,8 @@ use kube::{Api, Resource, api::ListParams};
 use serde::de::DeserializeOwned;
 
 pub(in crate::cluster) struct OptionalKind {
-    /// Whether a missing permission is an error. Once a list has succeeded, it always is.
+    /// Whether a missing permission is an error instead of an empty list. The first successful list sets this, so that
+    /// revoking the permission later cannot hide existing objects.
     required: AtomicBool,
     warned: AtomicBool,
 }

@@ -1,7 +1,8 @@
 //! Maintains the annotations that the operator sets on Workspaces.
 //!
-//! [`HAS_STATE`] shows after a restore that the Workspace had a state. With [`CHECK_SOURCE`], Workspaces that share a source ask
-//! each other to fetch it.
+//! - [`HAS_STATE`] records that the Workspace manages objects. If the Workspace is later restored without its state,
+//!   the annotation prevents it from creating duplicates.
+//! - [`CHECK_SOURCE`] asks a Workspace to fetch its source. Workspaces that share a source set it on each other.
 
 use ashlar_api::{CHECK_SOURCE, HAS_STATE, Workspace, WorkspaceKey};
 use ashlar_controller_model::{kubernetes::field_manager::patch_params, states::origin};
@@ -18,7 +19,8 @@ use crate::{
     },
 };
 
-/// Updates both annotations. Call this after the status is written, because it changes the resource version.
+/// Updates both annotations. Call this after the status is written, because a patch changes the Workspace's resource
+/// version.
 pub(crate) async fn update(
     context: &Context,
     observed: &Observed,
@@ -65,7 +67,8 @@ pub async fn annotate(
     let patch = Patch::Merge(json!({"metadata": {"annotations": {name: value}}}));
     let api = Api::<Workspace>::namespaced(context.client.clone(), &key.namespace);
 
-    // The response fills the cache. It is not decoded, because a push annotates many Workspaces.
+    // The client stores the response in the API cache. Decoding it here would be wasted work, and one Git push can
+    // annotate many Workspaces.
     let patched = match Request::new(api.resource_url()).patch(&key.name, &patch_params(), &patch) {
         Ok(request) => context.client.request_text(request).await,
         Err(error) => Err(kube::Error::BuildRequest(error)),

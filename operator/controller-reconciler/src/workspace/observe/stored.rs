@@ -59,9 +59,10 @@ pub(crate) struct Stored {
     pub(crate) error: Option<String>,
     /// The name of another existing Workspace that owns the state.
     pub(crate) other_owner: Option<String>,
-    /// Set if the state is neither the one in the status nor a later version of it.
+    /// Set if the stored state is neither the state that the status describes nor a later version of it.
     pub(crate) conflict: Option<Conflict>,
-    /// The `ashlar.dev/settled` annotation, if a run must handle it.
+    /// The `ashlar.dev/settled` annotation, if a run must handle it. It lists the changes with an unknown outcome that
+    /// a user has resolved.
     pub(crate) settled: Option<String>,
     /// Whether another tool has changed addresses or IDs in the state.
     pub(crate) is_edited: bool,
@@ -137,14 +138,15 @@ pub(crate) fn merge(
 fn catch_up(status: &mut WorkspaceStatus, read: &StoredState, record: &StateRecord) {
     if has_lost_history(status, &read.stored) {
         record.restore(status);
-        // Fetch again if the modules were fetched before the state, with its pins, was restored.
+        // The modules may have been fetched before the state was restored. If they differ from the state's pins, clear
+        // the source so that it is fetched again.
         let pins = &record.modules;
         status
             .source
             .take_if(|source| !pins.is_empty() && source.modules != *pins);
     }
 
-    // A recovery can change the lineage.
+    // An Operation that recovers the state can change its lineage, which would otherwise look like a conflict.
     if is_result_of_latest_operation(status, &read.stored) {
         status.state = state_status(&read.slot, &read.stored);
     }
@@ -164,7 +166,8 @@ fn merge_expected_state(
     let spec = &workspace.spec;
     let stored = &read.stored;
 
-    // These two compare the state with the status before the merge.
+    // `is_pushed` and `was_edited_without_workspace` need the status as it was before the merge. `released` is the
+    // version that the state had when its last Workspace was deleted.
     let is_pushed = is_pushed(status, stored, &found.record);
     let released = found.record.released.as_ref();
     let was_edited_without_workspace =
@@ -175,8 +178,8 @@ fn merge_expected_state(
     continuation::merge_state(status, stored, keys);
     merge_state(status, spec, &read.slot, stored, now);
 
-    // The status of an earlier release lists no addresses. Only a run adds them, because an older CRD drops
-    // them again.
+    // A status that an earlier release wrote lists no addresses. Add them only while there is a run. An older CRD
+    // prunes the field, so adding them in every reconcile would cause a status write each time.
     if let Some(state) = &mut status.state
         && run.is_some()
         && state.addresses.is_empty()
@@ -186,7 +189,8 @@ fn merge_expected_state(
         state.omitted_addresses = omitted;
     }
 
-    // In a read-only mode, another tool may be managing the state.
+    // A state is *foreign* if this Workspace has not taken ownership of it. In a read-only mode, another tool may be
+    // managing such a state, so its edits are ignored unless a deleted Workspace has released it.
     let is_tracked = spec.mode.changes_infrastructure() || !found.state.foreign || released.is_some();
     let has_other_objects = state_edits::track(status, stored, keys);
     let is_edited = has_other_objects && !run.is_some_and(|run| may_have_changed_objects(run, stored));
@@ -202,7 +206,7 @@ fn merge_expected_state(
     found.is_writable = may_write && !found.state.foreign && !read.awaits_move;
 }
 
-/// Whether any resources in the state must have come from `state push`, because no Workspace has applied a plan to it.
+/// Whether no Workspace has ever applied a plan to the state, so that any resources in it came from `state push`.
 ///
 /// A pushed state usually has no owner, but that is no reliable sign: if the Secret existed only to store holds, it
 /// already has an owner.
@@ -235,7 +239,7 @@ fn has_lost_history(status: &WorkspaceStatus, stored: &Recovered) -> bool {
     // lost.
     let plan = status.plan.as_ref();
     let is_own_apply = plan.is_some_and(|plan| Some(&plan.digest) == stored.begun.as_ref());
-    // Before the first apply, the Secret can only have holds.
+    // A record alone is no sign of earlier runs, because the Secret can store holds before the first apply.
     let has_history = stored.record.is_some() && (stored.begun.is_some() || !stored.state.lineage.is_empty());
 
     has_history && status.state.is_none() && status.spent_plans.is_empty() && !is_own_apply
@@ -249,8 +253,8 @@ fn observe_state(read: &StoredState, workspace: &Workspace, status: &WorkspaceSt
         None => status.last_applied_plan.is_none() && !stored.state.lineage.is_empty(),
     };
 
-    // This counts only for a Workspace that has never had the state. One that has handed the state over must not wait
-    // until its deleted successor is gone.
+    // The deletion of the state's owner matters only to a Workspace that has never had the state, and may receive it. A
+    // Workspace that has already handed the state to a successor must not wait for the deletion of that successor.
     let other_owner = read
         .other_owner
         .as_ref()
@@ -277,7 +281,8 @@ fn observe_state(read: &StoredState, workspace: &Workspace, status: &WorkspaceSt
     }
 }
 
-/// Whether the run may have changed addresses or IDs. Even an empty plan can, because it saves its refresh.
+/// Whether the run may have changed addresses or IDs in the state. Even a plan without changes can do so, because it
+/// saves the refreshed state.
 fn may_have_changed_objects(run: &Run, stored: &Recovered) -> bool {
     match run.result().map(|result| &result.outcome) {
         None | Some(Err(RunError::LockHeld(_) | RunError::Abandoned)) => false,

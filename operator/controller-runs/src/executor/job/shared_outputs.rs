@@ -12,7 +12,8 @@ use kube::{Api, Client, Resource, ResourceExt, api::Patch};
 
 use crate::run::inputs::remote_states::shared;
 
-/// Answers the query in a Job's Secret, unless there is none or it has an answer.
+/// Answers the query that a Job has written to its Secret. Does nothing if there is no query, or if the Secret already
+/// has the response.
 ///
 /// The query is untrusted. Access depends only on the namespace of the Secret.
 pub(super) async fn respond(client: &Client, secret: &Secret) -> kube::Result<()> {
@@ -46,7 +47,8 @@ pub(super) async fn respond(client: &Client, secret: &Secret) -> kube::Result<()
         .map(drop)
 }
 
-/// Copies the outputs of `state` to a payload that `secret` owns, if they are shared with `namespace`.
+/// If the outputs of `state` are shared with `namespace`, copies them to new Secrets that `secret` owns. The returned
+/// `Payload` tells the Job where to read them.
 async fn store_outputs(
     client: &Client,
     secret: &Secret,

@@ -32,12 +32,12 @@ use super::log_line::log_line;
 
 /// How long a run holds the state lock while it waits for confirmation.
 const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(120);
-/// The size limit of `status.run.progress.current`.
+/// The maximum number of operations in `status.run.progress.current`.
 const MAX_CURRENT: usize = 10;
 const MAX_PROVISIONER_LOG_BYTES: usize = 1 << 20;
-/// How long before the process is killed its providers are asked to cancel their operations.
+/// At shutdown, providers are asked to cancel their operations this long before the run's process is killed.
 const CANCEL_LEAD_MS: u64 = 45_000;
-/// How long before the process is killed its providers are ended, which leaves this time to save the state.
+/// At shutdown, providers are killed this long before the run's process is, which leaves time to save the state.
 const KILL_LEAD_MS: u64 = 15_000;
 
 pub(crate) struct RunHandle {
@@ -98,13 +98,13 @@ impl RunHandle {
         }
     }
 
-    /// The changes to current objects that have succeeded.
+    /// The creations, updates and deletions that have succeeded, except those of deposed objects.
     pub(in crate::run) fn completed(&self) -> ChangeSet {
         change_set::bounded(&self.inner.lock().completed, change_set::MAX_BYTES)
     }
 
-    /// Records that this run failed to plan a destroy, and that retries will fail too while the configuration has its
-    /// `prevent_destroy`.
+    /// Records that this run failed to plan a destroy, and that the configuration sets `prevent_destroy`. Retries will
+    /// fail too until that setting is removed.
     pub(in crate::run) fn note_prevented_destroy(&self) {
         self.inner.lock().is_destroy_prevented = true;
     }
@@ -308,7 +308,7 @@ impl RunHandle {
         }
     }
 
-    /// Whether the activity counts as progress: changes during an apply, and reads during a plan.
+    /// Whether the activity counts as progress. An apply counts its changes, and a plan counts its reads.
     fn counts(&self, activity: Activity) -> bool {
         let applying = matches!(self.kind, RunKind::Apply(_));
         match activity {

@@ -33,8 +33,10 @@ impl Serialize for ChangeListEncoder<'_> {
     }
 }
 
-/// The decoded changes, or the first error in them. Parsing continues after such an error, so that a wrong format
-/// version can be reported instead.
+/// The decoded changes, or the error for the first change that cannot be decoded.
+///
+/// Such an error does not stop the parser. The plan may have an unsupported format version, and the caller can then
+/// report that version instead.
 pub(super) struct DecodedChanges(pub(super) Result<Vec<Change>, Diags>);
 
 impl<'de> Deserialize<'de> for DecodedChanges {

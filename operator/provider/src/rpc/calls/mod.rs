@@ -149,6 +149,7 @@ impl Plugin {
     fn report_secrets(&self, block: Option<&Block>, object: Option<Value>) -> Option<Value> {
         if let (Some(block), Some(object)) = (block, &object) {
             for part in sensitive_values(block, object) {
+                // The first argument is the configuration of an ephemeral resource, and null for any other object.
                 (self.secrets)(&Value::null(Type::Dynamic), &part);
             }
         }

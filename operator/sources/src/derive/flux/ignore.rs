@@ -55,7 +55,8 @@ impl IgnoreRules {
     pub(super) fn excludes(&self, path: &str) -> bool {
         let names: Vec<&str> = path.split('/').collect();
         let mut excluded = last_match(&self.built_in, &names);
-        // The patterns of a `.sourceignore` file apply to the path relative to its directory, starting at the root.
+        // Visit the file's directories from the root down, so that a deeper `.sourceignore` file takes precedence. The
+        // patterns of each one apply to the path relative to its directory.
         for (depth, dir) in [""].into_iter().chain(parents(path)).enumerate() {
             if let (Some(patterns), Some(relative)) = (self.files.get(dir), names.get(depth..)) {
                 excluded = last_match(patterns, relative).or(excluded);
@@ -89,7 +90,7 @@ struct Pattern {
 /// One component of a pattern, which must match one name of a path.
 struct Step {
     glob: String,
-    /// Whether names that do not match may precede the one that does.
+    /// Whether the step may skip leading names of the path until one matches, as it may after `**`.
     skips_names: bool,
 }
 
@@ -126,7 +127,8 @@ impl Pattern {
 
 fn parse_steps(text: &str) -> Vec<Step> {
     let step = |glob: &str, skips_names: bool| Step {
-        // Flux has neither `[!…]` nor POSIX classes, so these characters are members of the class.
+        // Flux supports neither `[!…]` nor POSIX classes such as `[:alpha:]`. Escape `!` and `:`, so that they are
+        // ordinary members of the character class.
         glob: glob.replace("[!", "[\\!").replace("[:", "[\\:"),
         skips_names,
     };

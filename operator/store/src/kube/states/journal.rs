@@ -1,7 +1,8 @@
-//! Stores the journal in a Secret, which the first record creates. It has no owner reference.
+//! Stores the journal in a Secret, which is created when the first record is written. It has no owner reference.
 //!
 //! Each append rewrites the Secret, so it must stay small. Above a size limit, its lines are *rolled*: they move into
-//! chunks, and the Secret lists those chunks. The lines that remain in the Secret are the *tail*.
+//! further Secrets, called *chunks*. Each roll adds a *manifest* to the journal's Secret, with the names and checksums
+//! of the new chunks. The lines that remain in the journal's Secret are the *tail*.
 //!
 //! Records that a saved state includes are dropped at the next write. Unless they are encrypted, the lines are plain text.
 
@@ -33,7 +34,7 @@ const LINES: &str = "journal";
 pub(crate) const ROLLED: &str = "rolled";
 /// Above this size, the lines are rolled into chunks.
 const MAX_TAIL_BYTES: usize = 700 * 1024;
-/// The maximum number of rolled segments between saves. The next run has to read them all.
+/// How many times the lines can be rolled between two saves of the state. The next run has to read all rolled lines.
 const MAX_ROLLED: usize = 64;
 
 const READ_FAILED: &str = "Failed to read the journal";
@@ -49,12 +50,13 @@ pub(super) struct JournalSecret {
     rolled: Vec<Manifest>,
     /// The lines that have not been rolled into chunks.
     tail: Vec<u8>,
-    /// Whether the Secret has obsolete records or uses an obsolete key.
+    /// Whether the Secret has obsolete records or uses an obsolete encryption key.
     is_stale: bool,
 }
 
 impl JournalSecret {
-    /// Claims the journal, if there is one, and reads it.
+    /// Claims the journal's Secret, if there is one, so that earlier lock holders can no longer write it. Then reads
+    /// the journal.
     pub(super) async fn claim(client: &Client, slot: &Slot, claimant: Claimant) -> Result<Self, Diags> {
         let secret = GuardedSecret::claim(client, slot.namespace(), template(slot), claimant)
             .await
@@ -97,8 +99,9 @@ impl JournalSecret {
         self.reset_tail()
     }
 
-    /// Restarts the journal from the state with this digest, retaining only the `open` intents. Record numbers continue
-    /// from at least `number`. The Secret changes only at its next write.
+    /// Restarts the journal from the state whose digest is `state`. Only the `open` intents are retained, which record
+    /// provider calls that have no known outcome. Later records get numbers above `number`. The Secret changes only at
+    /// its next write.
     pub(super) fn rebase(&mut self, state: &str, open: &[Intent], number: u64) -> Result<(), Diags> {
         self.journal.rebase(state, open, number);
         self.reset_tail()
@@ -116,8 +119,8 @@ impl JournalSecret {
         Ok(())
     }
 
-    /// Rewrites the Secret if it is stale. It is also rewritten if it has an owner reference, which an earlier storage format
-    /// set and which every write removes.
+    /// Rewrites the Secret if it is stale or has an owner reference. An earlier storage format set that reference, and
+    /// every write removes it.
     pub(super) async fn flush(&mut self, lock: &LockState) -> Result<(), Diags> {
         let is_owned = self.secret.secret().metadata.owner_references.is_some();
         if self.secret.exists() && (self.is_stale || is_owned) {

@@ -1,12 +1,14 @@
-//! A held change needs approval under every policy, in whichever plan it appears. `observe::holds` maintains
-//! the holds.
+//! Requires approval for a plan that contains a held change, whatever the approval policy is.
+//!
+//! A *hold* lists changes that need approval in any later plan, for example because a user rejected them.
+//! `observe::holds` maintains the holds.
 
 use ashlar_api::{ChangeSet, Hold, Reason, escape_line};
 use ashlar_controller_model::changes::change_set;
 
 use crate::workspace::{observation::Observation, obstacles::obstacle::Obstacle};
 
-/// How many holds, and changes of each, are named.
+/// The maximum number of holds that are reported, and of changes that the message for one hold lists.
 const MAX_NAMED: usize = 3;
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
@@ -19,6 +21,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         .map(|(hold, changes)| describe(observed, hold, changes))
         .collect();
 
+    // A hold is *unlimited* if it covers all addresses, because the affected ones are not known yet.
     if plan.partial
         && plan.has_unlimited_holds
         && let Some(last) = obstacles.last_mut()

@@ -1,7 +1,8 @@
 //! Converts a plan to the format of `terraform show -json` for checks, with every secret masked. Pure.
 //!
-//! The document is masked in place. Types, names and actions are never masked, so a secret that equals one cannot
-//! hide it. The attributes that masking hides from a check are called *unchecked*, and the status lists them.
+//! The document is masked in place. Types, names and actions are never masked. Otherwise, a secret with the value
+//! `delete` would hide every deletion from a check. The attributes that masking hides from a check are called
+//! *unchecked*, and the status lists them.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -115,7 +116,8 @@ pub(super) fn of_plan(
 pub(super) fn of_state_edit(mut changes: Vec<Json>) -> Result<Export, Diags> {
     for change in &mut changes {
         for side in ["before", "after"] {
-            // In the legacy flat format, a name includes map keys.
+            // In the legacy flat format, an attribute name such as `tags.KEY` includes a map key, which could be a
+            // secret.
             if let Json::Object(attributes) = &mut change["change"][side] {
                 attributes.retain(|name, _| !name.contains('.'));
             }
@@ -160,7 +162,8 @@ impl Export {
     }
 }
 
-/// Collects the sensitive variables and import IDs, whose marks the document does not have.
+/// Collects the secrets in variables and import IDs. They come from the plan, because the document does not show which
+/// of these values are sensitive.
 fn collect_input_secrets(plan: &Plan) -> Collector {
     let imports = plan.changes.iter().filter_map(|change| change.importing.as_ref());
     let imports = imports.map(|(Importing::Id(value) | Importing::Identity(value))| value);
@@ -191,7 +194,8 @@ fn mask_objects(
         let attributes = objects.mask(&mut entry, &secrets);
         keys.mask_members(entry.json, &secrets);
 
-        // A masked key hides which object the change is for.
+        // `entry.id` is the address before masking. If an instance key was masked, a check cannot tell which object
+        // changes, so the whole object is unchecked.
         let address = entry.json["address"].as_str().unwrap_or_default();
         if entry.is_effective() && entry.id != address {
             unchecked.insert(address.to_owned());
@@ -224,7 +228,8 @@ fn mask_conditions(document: &mut Json, secrets: &Secrets, keys: &mut InstanceKe
 fn mask_relevant_attributes(document: &mut Json, secrets: &Secrets, keys: &mut InstanceKeys) {
     for relevant in elements(document, "relevant_attributes") {
         keys.mask_members(relevant, secrets);
-        // The first step is a name from the schema.
+        // The first step of the path is an attribute name from the schema, so it is public. Later steps can be map
+        // keys.
         let steps = elements(relevant, "attribute").skip(1);
         steps.filter(|step| secrets.occur_in_json(step)).for_each(hide);
     }
