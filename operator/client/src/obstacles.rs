@@ -1,4 +1,5 @@
-//! Reads the obstacles that the operator publishes. A front end has no rules of its own. Pure.
+//! Reads the *obstacles* that the operator publishes: the reasons why a plan is denied, needs approval or must wait.
+//! The plugin and the console do not judge a plan themselves. Pure.
 
 pub use ashlar_api::approval_progress as progress;
 use ashlar_api::{ApprovalProgress, Obstacle, Workspace};
@@ -15,7 +16,8 @@ pub fn failed_apply(workspace: &Workspace) -> Option<&Condition> {
     StatusView::of(workspace).failed_apply()
 }
 
-/// Explains why the user's approval would meet none of the open requirements, and who can approve.
+/// Explains why the user's approval would count towards none of the obstacles' approval requirements, and who can
+/// approve instead. Returns `None` if the approval would count, or if there is no requirement.
 pub fn why_ignored(obstacles: &[Obstacle], user: &UserInfo) -> Option<String> {
     let requirements = obstacles
         .iter()

@@ -1,4 +1,5 @@
-//! Turns a tool's log into bounded plain text without the check's Secrets. Pure.
+//! Turns the log of a check's tool, such as a scanner, into plain text of limited size. The values of the Secrets that
+//! the check uses are redacted. Pure.
 //!
 //! The Workspace's secrets need no redaction here, because the tool never receives them.
 
@@ -22,8 +23,8 @@ const BELL: char = '\u{7}';
 /// that it is truncated.
 pub(crate) fn output(log: &[u8], secrets: &BTreeSet<Vec<u8>>) -> String {
     let text = plain_text(log);
-    // A truncated log can end within a multibyte character of a secret. Remove that character, so that the start of the
-    // secret still matches.
+    // A truncated log can end within a multibyte character of a secret, which decodes to a replacement character.
+    // Remove that character, so that the text ends with the start of the secret and `redact` recognizes it.
     let text = text.trim_end_matches(char::REPLACEMENT_CHARACTER);
     let mut text = escape_controls(&redact(text, secrets));
 

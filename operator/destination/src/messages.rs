@@ -8,8 +8,10 @@ const ESCAPES: [&[u8]; 3] = [b"%", b"\\", b"%\\"];
 /// Applies `redact` to a text, and also to each line as it reads without percent-encoding and backslash escapes.
 ///
 /// Libraries disagree on the characters that they escape, so a secret such as `a/b` can appear as `a%2Fb` or `a\/b`. If
-/// `redact` finds more in the decoded line, the result has that line in decoded form. `redact` must therefore also know
-/// the [`decoded_forms`] of its secrets.
+/// `redact` finds more in the decoded line, the result has that line in decoded form.
+///
+/// Decoding also alters a secret that itself looks escaped, such as `x%41`. `redact` must therefore also know the
+/// [`decoded_forms`] of its secrets.
 pub fn redact_escaped(text: &str, mut redact: impl FnMut(&str) -> String) -> String {
     if !text.contains(['%', '\\']) {
         return redact(text);
@@ -49,8 +51,8 @@ pub fn decoded_forms(secret: &str) -> impl Iterator<Item = String> {
     ESCAPES.iter().filter_map(|escapes| decode(secret, escapes))
 }
 
-/// Decodes the sequences that start with one of `escapes`, except those of control characters. `None` if there are
-/// none.
+/// Decodes the sequences that start with one of `escapes`, except those of control characters. Returns `None` if the
+/// line contains no byte of `escapes`.
 fn decode(line: &str, escapes: &[u8]) -> Option<String> {
     if !escapes.iter().any(|escape| line.as_bytes().contains(escape)) {
         return None;
@@ -112,7 +114,8 @@ pub fn mask_url_passwords<'t>(text: &'t str, mask: &str) -> Cow<'t, str> {
 ///
 /// The password can contain any character, because messages also quote URLs that failed to parse.
 fn split_password<'t>(after_scheme: &'t str, mask: &str) -> Option<(&'t str, &'t str)> {
-    // Parts of the URL may be masked already, and the space in a mask does not end it.
+    // The URL ends at whitespace or a quote. Parts of it may be masked already, and a space inside `mask` must not
+    // count as that end.
     let unbroken = after_scheme.replace(mask, &"*".repeat(mask.len()));
     let end = unbroken.find(|character: char| character.is_whitespace() || character == '"');
     let url = &after_scheme[..end.unwrap_or(after_scheme.len())];

@@ -1,4 +1,7 @@
 //! Stores a diff in Plan objects and reads it back. The operator and the kubectl plugin share this format.
+//!
+//! A small diff is stored as plain text in one Plan object. A larger one is compressed and split into *parts*, each of
+//! which is a Plan object. The *digest* identifies the plan, whereas the *checksum* covers the content of the parts.
 
 use std::io::{self, Read, Write};
 
@@ -18,8 +21,8 @@ const PART_BYTES: usize = 512 << 10;
 /// The maximum number of Plan objects for one diff.
 const MAX_PARTS: usize = 32;
 const MAX_DIFF_BYTES: usize = 256 << 20;
-/// How much of the Workspace's name begins a Plan's name. This leaves space for a checksum and a part number within the
-/// limit of 253 characters.
+/// A Plan's name starts with at most this many characters of the Workspace's name. That leaves space for a checksum and
+/// a part number within the limit of 253 characters.
 const MAX_NAME_PREFIX: usize = 230;
 
 /// The changes of a plan, with sensitive values masked.
@@ -92,7 +95,7 @@ impl PlanDiff {
         Ok((reference, parts))
     }
 
-    /// Verifies that `parts` are the referenced diff of the plan with this digest, and decodes them.
+    /// Decodes `parts`. Fails unless they have the checksum in `reference` and belong to the plan with this digest.
     pub fn unpack(reference: &PlanRef, digest: &str, parts: &[PlanSpec]) -> Result<Self, PlanDiffError> {
         Self::unpack_within(reference, digest, parts, MAX_DIFF_BYTES)
     }

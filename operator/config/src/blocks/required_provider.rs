@@ -183,7 +183,8 @@ impl<'e> Field<'e> {
     }
 }
 
-/// Whether an expression needs a scope, for a reference or a function call. Unquoted text such as `a/b` does not.
+/// Whether an expression has a reference or a function call. A source that lacks its quotes, such as `a/b`, has only
+/// malformed references and is not dynamic.
 fn is_dynamic(expr: &Expr) -> bool {
     let (found, errors) = references(expr);
     if !found.is_empty() {
@@ -194,7 +195,7 @@ fn is_dynamic(expr: &Expr) -> bool {
     !errors.has_errors() && evaluate_constant(expr).1.has_errors()
 }
 
-/// Evaluates a `source` or `version` that must be a constant string. `summary` is that of the error.
+/// Evaluates a `source` or `version` that must be a constant string. A failure is reported under `summary`.
 fn string(expr: &Expr, summary: &'static str) -> Result<Arc<str>, Diag> {
     if is_dynamic(expr) {
         let detail = "Expressions in required_providers are a feature of Terraform 1.17, which OpenTofu does not have. \

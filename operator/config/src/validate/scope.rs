@@ -54,7 +54,8 @@ pub(super) struct StaticScope<'c, 't> {
     caller: Option<Type>,
     /// The name of the enclosing `check` block.
     check_block: Option<&'t Arc<str>>,
-    /// The variable being validated. It has its actual value, whereas other variables are unknown.
+    /// The variable whose `validation` rules are being checked. It resolves to the value that the module call passes,
+    /// whereas other variables are unknown.
     validated_variable: Option<&'t Arc<str>>,
 }
 
@@ -131,7 +132,7 @@ impl<'c, 't> StaticScope<'c, 't> {
         mark_deprecated(value, block.deprecated.is_some())
     }
 
-    /// The value that the calling module passes to a variable, if its node has been visited.
+    /// The value that the calling module passes to a variable, if the validator has already evaluated that variable.
     pub(super) fn argument_value(&self, name: &Arc<str>) -> Option<Value> {
         self.validator.arguments.get(self.path)?.get(name).cloned()
     }

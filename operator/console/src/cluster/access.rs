@@ -64,7 +64,8 @@ impl Access {
     }
 
     /// Returns the user's name and groups as an approval would record them. This asks the API server, because a hosted
-    /// session stores no groups. Returns `None` in a read-only console, which does not know the user's name in kubectl.
+    /// session stores no groups. Returns `None` in a read-only console: it calls the API server with its own
+    /// credentials, and so cannot learn the name under which the user would approve with kubectl.
     pub(crate) async fn approver(&self) -> Result<Option<UserInfo>> {
         if self.is_read_only() {
             return Ok(None);

@@ -7,8 +7,10 @@ use ashlar_diag::{Diag, Diags, Sources};
 /// Terraform's summary for a quote that is still open at the end of its line.
 const UNCLOSED_QUOTE: &str = "Invalid multi-line string";
 
-/// Omits the diagnostics that read like an earlier one. Also omits those that follow an unclosed quote in their file,
-/// because the parser then takes code for strings and strings for code.
+/// Omits each diagnostic that has the same severity, text, address and source line as an earlier one.
+///
+/// Also omits the diagnostics that follow an unclosed quote in their file. After such a quote, the parser mistakes code
+/// for strings and strings for code, so its errors are misleading.
 pub(crate) fn without_repeats<'a>(diags: &'a Diags, sources: &Sources) -> Vec<&'a Diag> {
     // The offset of the first unclosed quote in each file.
     let mut first_quotes = HashMap::new();

@@ -1,4 +1,7 @@
 //! The checks that a plan needs, and what their results mean for their rules. Pure.
+//!
+//! A *check* is a container that examines the masked plan for one rule of a PlanPolicy, and the *checker* is the
+//! component that runs it. A check *matches* if it finds a violation, and the rule's effect then applies.
 
 use ashlar_api::{
     ApprovalRequirement, CheckPhase, CheckResult, MaskedAttributes, PolicyRule, RequiredChecks, RuleEffect,
@@ -12,12 +15,12 @@ use ashlar_status::Ruling;
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct RequiredCheck {
     pub(crate) rule: PolicyRule,
-    /// It is `Pending` until a checker has authenticated another phase.
+    /// Its phase is `Pending` until the checker returns an authenticated result with another phase.
     pub(crate) result: CheckResult,
 }
 
 impl RequiredCheck {
-    /// The checks of the plan with this digest, all of them pending. `required` must be authentic.
+    /// The checks of the plan with this digest, all of them pending. The caller must have authenticated `required`.
     pub(super) fn list(rules: &Rules, required: &RequiredChecks, digest: &str) -> Vec<Self> {
         let selected = rules.checks().filter(|(name, _)| required.rules.contains(name));
         let checks = selected.map(|(name, rule)| Self {
@@ -32,7 +35,7 @@ impl RequiredCheck {
         checks.collect()
     }
 
-    /// Takes the result for this rule and plan, if there is one.
+    /// Replaces `self.result` with the entry of `results` for the same rule and plan, if there is one.
     pub(super) fn update(&mut self, results: &[CheckResult]) {
         let own = &mut self.result;
         let found = results
@@ -61,7 +64,7 @@ impl RequiredCheck {
         }
     }
 
-    /// The equivalent result of an expression, if the check matched.
+    /// If the check matched, returns the result that the rule would have if its CEL expression alone had matched.
     pub(super) fn to_match(&self) -> Option<RuleResult> {
         if self.result.phase != CheckPhase::Matched {
             return None;
@@ -92,12 +95,13 @@ impl RequiredCheck {
         self.ruling() == Ruling::Denied
     }
 
-    /// The PlanApprovals that can take the place of a conclusive pass.
+    /// The approvals that the rule requires if the check's result makes the plan need approval.
     pub(crate) fn requirement(&self) -> ApprovalRequirement {
         self.rule.require.clone().unwrap_or_default()
     }
 
-    /// The masked attributes for which a plan needs approval although the check passed.
+    /// The changed attributes that were masked from a check that passed. The check could not examine them, so the plan
+    /// needs approval. Returns `None` if the rule only warns, or sets `acceptMaskedValues`.
     pub(crate) fn unaccepted_masks(&self) -> Option<&MaskedAttributes> {
         let check = self.rule.check.as_ref();
         let is_accepted =

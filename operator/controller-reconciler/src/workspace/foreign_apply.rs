@@ -1,9 +1,12 @@
 //! Keeps this replica from fetching the source while another replica applies the Workspace.
 //!
-//! Two replicas reconcile one Workspace when its owner changes during an apply, as in a rolling update. The state lock
-//! stops the new owner's plans and applies, but a fetch takes no lock. Reporting a fetch would clear `status.run`, so
-//! the other replica's apply would look lost. Keeping its result until that apply ends is no better, because the revision
-//! would be outdated by then. So no fetch starts, and one that has started is discarded.
+//! Each Workspace belongs to one replica of the operator, its *owner*. If the owner changes during an apply, as in a
+//! rolling update, two replicas reconcile the Workspace. The state lock stops the new owner's plans and applies, but a
+//! fetch takes no lock.
+//!
+//! Reporting a fetch would clear `status.run`, so the other replica's apply would look lost. Delaying the report until
+//! the apply ends is no better, because the fetched revision would be outdated by then. The new owner therefore starts
+//! no fetch, and discards one that has started.
 
 use ashlar_api::Workspace;
 use ashlar_controller_model::{
@@ -32,7 +35,7 @@ pub(super) async fn is_in_progress(context: &Context, workspace: &Workspace) -> 
     Ok(replica.is_some_and(|replica| replica != context.options.replica))
 }
 
-/// Stops `run`, or discards its result, if it is a fetch during another replica's apply. Returns whether it did.
+/// If `run` is a fetch during another replica's apply, stops the run or discards its result, and returns `true`.
 pub(super) async fn discard_fetch(
     context: &Context,
     workspace: &Workspace,

@@ -3,7 +3,7 @@
 //! While the value is unknown, the fact is attached to it as a *refinement*, which other expressions can use. Once the
 //! value is known, the function fails if the fact is false.
 //!
-//! Behavior reference: the documentation and tests of OpenTofu 1.13. No results were recorded.
+//! Behavior reference: the documentation and tests of OpenTofu 1.13, but no recorded results of running it.
 
 use ashlar_value::{Data, Dialect, Mark, Refinement, Value, ops};
 
@@ -143,7 +143,7 @@ pub(crate) const TABLE: &[Builtin] = &[
 
 fn assume_equal(args: &Args<'_>) -> Result<Value, FuncError> {
     let expected = args.get(1);
-    // The conversion's own message could quote the keys of a sensitive expected value.
+    // The conversion's error is replaced, because its message could quote the keys of a sensitive expected value.
     let converted = args.convert(0, &expected.ty());
     let (actual, marks) = converted
         .map_err(|_| violation("it cannot be converted to the type of expected_value"))?
@@ -157,7 +157,8 @@ fn assume_equal(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(expected.clone().with_marks(marks))
 }
 
-/// Rejects null. An unknown value is returned as it is, and the call then refines it because of [`Builtin::not_null`].
+/// Rejects null. An unknown value is returned unchanged. The caller then refines it as not null, because the function's
+/// table entry sets [`Builtin::not_null`].
 fn assume_not_null(args: &Args<'_>) -> Result<Value, FuncError> {
     match args.get(0) {
         value if value.is_null() => Err(violation("the value is null")),

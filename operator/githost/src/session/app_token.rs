@@ -34,6 +34,7 @@ impl Session {
 
         let action = self.action(Access::App, "authenticate as a GitHub App to");
         let mut exchange = TokenExchange::new(app, &PERMISSIONS, Some(&self.location.name));
+        // If only the installation's owner is known, the exchange first needs requests to look up the installation.
         loop {
             let (path, body) = exchange.request();
             let url = format!("{}/{path}", self.location.api);
@@ -60,7 +61,8 @@ impl Session {
     }
 }
 
-/// How long a token is used. Both times are the host's, so the result does not depend on the local clock.
+/// How long a token is used before it is replaced. Both arguments come from GitHub's response, so the result does not
+/// depend on the local clock.
 fn usable_for(expires_at: Option<Timestamp>, now: Timestamp) -> Duration {
     let seconds = expires_at.map_or(LIFETIME_SECONDS, |time| time.as_second() - now.as_second());
     let usable = (seconds - MARGIN_SECONDS).clamp(0, LIFETIME_SECONDS);

@@ -1,4 +1,4 @@
-//! Extracts the type of a delivery and, for a push, the refs that changed.
+//! Extracts the type of a *delivery*, which is one webhook request from a Git host, and the refs that a push changed.
 
 use ashlar_api::GitProvider;
 use http::HeaderMap;

@@ -42,8 +42,10 @@ impl UnpackBudget {
         self.limit
     }
 
-    /// Blocks until `bytes`, capped at the limit, are available. Then `make_space` receives the new reserved total and
-    /// frees disk space for it. It runs under the lock, so no other reservation can intervene.
+    /// Blocks until `bytes`, capped at the limit, are available, and reserves them.
+    ///
+    /// `make_space` receives the new total of reserved bytes, and must free that much disk space. It runs under the
+    /// lock, so no other reservation can intervene.
     pub(crate) fn reserve<E>(
         self: &Arc<Self>,
         bytes: u64,

@@ -9,10 +9,11 @@ pub(crate) fn is_ephemeral(resource: &ConfigResource) -> bool {
     resource.resource.mode == Mode::Ephemeral
 }
 
-/// Adds a *release*, which closes an ephemeral resource, for each node for which `release` returns one.
+/// Adds a *release* node for each ephemeral resource. A release closes its resource after all of the resource's
+/// dependents have run. If a dependent is ephemeral too, that dependent is released first.
 ///
-/// A release runs after all dependents of its resource. If a dependent is ephemeral too, it is released first.
-/// `is_barrier` identifies nodes that do no work and need not be awaited.
+/// `release` returns the release of an ephemeral resource's node, and `None` for any other node. `is_barrier`
+/// identifies nodes that do no work and need not be awaited, such as the node that marks the completion of a module.
 pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
     graph: &mut Graph<N>,
     release: impl Fn(&N) -> Option<N>,

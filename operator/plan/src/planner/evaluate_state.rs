@@ -1,4 +1,4 @@
-//! Evaluates a configuration against the stored state for the console, without refreshing or planning.
+//! Evaluates a configuration against the stored state for the command `ashlar console`, without refreshing or planning.
 //!
 //! Behavior reference: Terraform `internal/terraform/context_eval.go`.
 
@@ -42,7 +42,8 @@ pub fn evaluate_state<'a>(
     };
 
     let mut graph = build(&inputs, None);
-    // Orphans have no value, and their providers could form a cycle with their modules.
+    // An orphan is a resource that is only in the state, so no expression can refer to it. Orphans are removed, because
+    // the dependency on an orphan's provider could form a cycle with the orphan's module.
     let is_orphan = |node: &Node| matches!(node, Node::Orphan(_));
     if graph.nodes().any(is_orphan) {
         graph = graph.subgraph(|node| !is_orphan(node));
@@ -58,6 +59,7 @@ pub fn evaluate_state<'a>(
         let (ReadyNode::Run(node) | ReadyNode::Skip(node)) = turn;
         let (Ok(new_diags) | Err(new_diags)) = visit(tree, &values, state, schemas, &node);
         diags.extend(new_diags);
+        // A failed node counts as successful, so that its dependents are still evaluated.
         walk.done(&node, true);
     }
     (values, diags)

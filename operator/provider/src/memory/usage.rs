@@ -58,7 +58,8 @@ pub fn container_memory_percent() -> Option<u64> {
     usage.used.saturating_mul(100).checked_div(usage.limit)
 }
 
-/// Whether the container has 40% of its memory available, and the host 25%, if `reclaimable` bytes were freed.
+/// Whether enough memory would be available after freeing `reclaimable` bytes: at least 40% of the container's limit,
+/// and at least 25% of the host's memory.
 pub fn has_spare_memory(reclaimable: u64) -> bool {
     let meminfo = fs::read_to_string("/proc/meminfo").unwrap_or_default();
     let host = parse_size(&meminfo, "MemAvailable:").zip(parse_size(&meminfo, "MemTotal:"));

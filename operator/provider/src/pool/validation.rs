@@ -3,8 +3,9 @@
 //! Blocks are validated by an unconfigured process, because a configured process may validate them differently. So that
 //! a run does not need such a process every time, the results are cached with the Workspace's pooled processes.
 //!
-//! A cache serves only the same Workspace, files, environment and binary. It is dropped with the last of those processes,
-//! unless a periodic check has added it to the `ValidationHistory`.
+//! Runs share a cache only if they have the same Workspace, files, environment and provider binary. A cache is dropped
+//! with the last of its pooled processes, unless a drift check has added it to the `ValidationHistory`. That history
+//! retains the cache for later drift checks.
 
 use std::collections::HashMap;
 

@@ -63,7 +63,8 @@ pub(crate) struct Client {
     output_task: AbortHandle,
 }
 
-/// Stops logging the stdio stream. A sidecar outlives the client, and its later output belongs to the next run.
+/// Stops logging the stdio stream. A *sidecar*, which is a provider in its own container, outlives the client, and its
+/// later output belongs to the next run.
 impl Drop for Client {
     fn drop(&mut self) {
         self.output_task.abort();
@@ -271,8 +272,9 @@ impl Client {
         limit: Duration,
         call: impl Future<Output = Result<Response<T>, Status>>,
     ) -> Result<T, CallError> {
-        if let Some(limit) = self.process.abandoned_after() {
-            return Err(CallError::Abandoned(limit));
+        // A sidecar is abandoned, rather than killed, when a call times out. All later calls then fail.
+        if let Some(exceeded_limit) = self.process.abandoned_after() {
+            return Err(CallError::Abandoned(exceeded_limit));
         }
         if let Some(cause) = self.process.exit_cause() {
             return Err(CallError::AlreadyExited(cause));

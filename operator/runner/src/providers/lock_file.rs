@@ -69,7 +69,10 @@ impl LockFile {
     }
 
     /// Adds the entries of `earlier` for providers that this run does not use. Tests, queries or the state of another
-    /// workspace may need them. A provider in both public registries counts as one.
+    /// workspace may need them.
+    ///
+    /// Terraform's and OpenTofu's registries count as the same host here. If the run has locked a provider under one of
+    /// them, its earlier entry under the other is therefore not added.
     pub(crate) fn with_unused(mut self, earlier: &Self) -> Self {
         let is_public = |provider: &Provider| {
             [PublicRegistry::Terraform, PublicRegistry::OpenTofu]

@@ -82,8 +82,9 @@ impl PackageOrigin {
     fn hashes(&self, address: &Provider, version: &Version) -> Hashes {
         let entries = || self.entries().filter(|(_, locked)| locked.version == *version);
         let has_entry = entries().any(|(entry, _)| entry == address);
-        // If the lock file has an entry for `address`, the checksums of both entries are acceptable, because a mirror can
-        // hold either registry's build. Otherwise, only the checksums that are valid in both registries apply.
+        // If the lock file has an entry for `address`, the checksums of both entries are acceptable, because a mirror
+        // can hold either registry's build. Otherwise, the checksums are those of the other registry. They apply only
+        // if both registries serve the same build, which is not the case for `hashicorp` providers.
         let all = entries().flat_map(|(_, locked)| locked.hashes.clone()).collect();
         if has_entry {
             all
@@ -97,8 +98,8 @@ impl PackageOrigin {
         let hashes = |address: &Provider| self.hashes(address, version);
         let installed = self.install_with(version, &Platform::current(), hashes).await?;
 
-        // The installer may have downloaded the package from the other registry, under that registry's address. It has then
-        // not compared the package with the lock entry for that address, so do that here.
+        // The installer received only the checksums for the requested address. A package from OpenTofu's registry can
+        // have a different address, so compare the package with the checksums for its actual address too.
         let locked = hashes(&installed.provider);
         if locked.is_empty() || !locked.is_disjoint(&installed.hashes) {
             return Ok(installed);
@@ -143,8 +144,10 @@ impl PackageOrigin {
             .await
     }
 
-    /// The lock entry to write for a package. Returns `None` if the package has no version, or if OpenTofu's lock entry
-    /// applies but the package was served under the default address, for example by a mirror.
+    /// The lock entry to write for a package. Returns `None` if the package has no version.
+    ///
+    /// It also returns `None` if OpenTofu's lock entry applies, but the package was served under the provider's own
+    /// address, for example by a mirror. The existing entries then remain unchanged.
     pub(crate) fn updated_entry(
         &self,
         installed: &Installed,

@@ -1,7 +1,8 @@
 //! Records the entries of a package that cannot be unpacked, such as a symbolic link that points outside it.
 //!
 //! Such an entry must not fail a configuration in another directory. It must not vanish either: without a linked `.tf`
-//! file, a plan would destroy that file's resources. The directory therefore receives a marker file with the error.
+//! file, a plan would destroy that file's resources. The entry's directory therefore receives a *marker* file with the
+//! error message. Only a configuration that has a module at or above that directory then fails.
 
 use std::{
     fs::{self, File},
@@ -13,8 +14,8 @@ use crate::error::{FetchError, Result};
 
 /// The name of the marker file.
 pub(crate) const OMITTED_MARKER: &str = ".ashlar-omitted";
-/// The directory next to the marker that has an empty directory for each omitted name. Digests cover only files, so it
-/// changes no pin.
+/// The directory, next to the marker, that records the name of each omitted entry as an empty subdirectory. A package's
+/// digest covers only files, so these subdirectories do not change a digest that was pinned earlier.
 pub(crate) const OMITTED_NAMES_DIR: &str = ".ashlar-omitted-names";
 const MAX_MESSAGE_BYTES: u64 = 4096;
 

@@ -1,11 +1,14 @@
 //! The operator's store: states, journals and plans in Secrets, and locks in Leases.
 //!
 //! A run takes the lock ([`acquire`]), opens the store ([`KubeStore::open`]), journals and saves its changes, closes
-//! the store and releases the lock. Each operator process also announces its [`Presence`] once, which shows other replicas
-//! that it is alive. The stored data stays consistent if a process crashes between any two requests, or is disconnected
-//! from the API server while another takes over.
+//! the store and releases the lock. Each operator process also announces its [`Presence`] once, which shows other
+//! replicas that the process is alive.
 //!
-//! A [`Slot`] names the objects of one state. Each module uses only those that follow it:
+//! The stored data stays consistent if a process crashes between any two requests. It also stays consistent if a
+//! process is disconnected from the API server while another takes over the lock, because writes are *fenced*: those of
+//! an earlier lock holder are rejected.
+//!
+//! A [`Slot`] names the objects of one state. Each module in this table uses only the modules below it:
 //!
 //! | Module | Contents |
 //! |---|---|

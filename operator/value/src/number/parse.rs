@@ -64,8 +64,10 @@ fn finite(negative: bool, text: &str) -> Option<Number> {
     is_in_range.then_some(number)
 }
 
-/// Computes `5^exponent`, exactly up to an exponent of 248. Beyond that the rounding is observable, because it decides
-/// exact ties. Compatibility with Terraform therefore fixes the factors, their order and both precisions.
+/// Computes `5^exponent`. The result is exact up to an exponent of 248, and rounded beyond that.
+///
+/// If a parsed number lies exactly between two representable values, this rounding error decides which one is chosen.
+/// To get the same results as Terraform, do not change the factors, their order or the two precisions below.
 fn power_of_five(exponent: u32) -> Float {
     /// `5^27` is the largest power of five in an `i64`.
     const MAX_SMALL_EXPONENT: u32 = 27;

@@ -91,8 +91,8 @@ fn repository_url(
     let url = match (&args.url, remote) {
         (Some(url), _) => public_url(url),
         (None, Some(remote)) => {
-            // Prefer the URL as it is written. `git remote get-url` applies `insteadOf`, which can redirect it in a way that
-            // suits only this machine. That command is needed only to expand an abbreviation.
+            // Prefer the URL as it is written in the Git configuration. `git remote get-url` applies `insteadOf` rules,
+            // whose result may work only on this machine. It is needed only for an abbreviation such as `gh:org/repo`.
             let written = checkout.config(&format!("remote.{remote}.url"));
             let complete = written.filter(|url| url.contains("://") || url.contains('@'));
             complete
@@ -137,7 +137,7 @@ fn unpushed(checkout: &Checkout, remote: &str, branch: &str) -> Option<String> {
         ));
     }
 
-    // Without any difference, there is no output and no warning.
+    // Without any difference, Git prints nothing. `git` then returns `None`, so there is no warning.
     checkout.git(&["diff", "--name-only", &reference, "--"])?;
     Some(format!(
         "The checkout differs from {remote}/{branch}. The operator plans only pushed commits."

@@ -1,8 +1,9 @@
 //! Turns untrusted text into Markdown that the Git hosts display without interpreting it.
 //!
 //! The hosts find no mentions, references or links in code, so everything but plain words is put into a code span or a
-//! fence. A character that could end one is written as `\uXXXX`, like a control character. Longer delimiters would not be
-//! enough, because older releases of GitLab find code blocks with a regular expression instead of a parser.
+//! fenced code block. A character that could end the span or block is written as `\uXXXX`, like a control character.
+//! The usual alternative, a longer run of backticks as the delimiter, is not safe: older releases of GitLab find code
+//! blocks with a regular expression instead of a parser.
 
 use std::fmt::Display;
 
@@ -63,7 +64,8 @@ pub(super) fn code(text: &str) -> String {
     }
 }
 
-/// A message on one line, in which everything but plain words is code. It must not start a line.
+/// Renders a message on one line, with everything but plain words in code spans. The caller must not put the result at
+/// the start of a line, where text such as `1.` would begin a list.
 pub(super) fn prose(text: &str) -> String {
     let text = truncate_to(text, MAX_PROSE_BYTES);
     let mut rest = text.trim();
@@ -91,6 +93,7 @@ fn word_length(text: &str) -> usize {
 /// Puts a word into a code span, unless it is plain. Punctuation around the word stays outside the span.
 fn word(text: &str) -> String {
     let rest = text.trim_start_matches('(');
+    // In a word such as `f(x)`, the closing parenthesis is part of the word.
     let is_call = rest.contains('(');
     let core = rest.trim_end_matches(|last: char| ".,:;".contains(last) || (last == ')' && !is_call));
     if is_plain(core) {
@@ -123,8 +126,8 @@ pub(super) fn row(cells: &[String]) -> String {
 
 /// A line of a code block, with its line feed.
 ///
-/// GitLab runs a line that starts with a slash as a quick action, and gives other punctuation there a meaning, so only
-/// the signs of a diff can start a line.
+/// GitLab runs a line that starts with a slash as a quick action, and also interprets other leading punctuation. A line
+/// that starts with punctuation is therefore indented by a space, unless that character is a sign of the diff.
 pub(super) fn fenced_line(line: &str) -> String {
     let mut line = escape_comments(&escape_controls(line));
     for (fence, escape) in [("```", r"\u0060"), ("~~~", r"\u007e")] {

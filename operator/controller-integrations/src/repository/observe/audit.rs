@@ -1,7 +1,9 @@
-//! Notices what no listing of pull requests shows: a report that another user has changed, a new pipeline, and the merge queue.
+//! Detects changes on the Git host that the list of pull requests does not show: a report that another user has edited,
+//! a new GitLab pipeline, and the commits in GitHub's merge queue.
 //!
-//! A *report* is the comment and the commit statuses that the task has posted. An *audit* reads one of them back from
-//! the host. If it differs, the audit clears its stored hash, and `decide` then posts it again.
+//! A *report* is the comment and the commit statuses that the Repository's task has posted on a pull request. An
+//! *audit* reads the comment or the statuses back from the host. If they differ from what was posted, the audit clears
+//! their hash in the PullRequest's status, and `decide` then posts them again.
 
 use std::time::Duration;
 
@@ -123,7 +125,7 @@ fn queue_problem(read: &Result<(), HostError>, memory: &Memory) -> Option<String
     rejections.next().map(|rejection| rejection.message.clone())
 }
 
-/// Compares the reports on the host with those that were written. One that differs loses its hash, and is therefore posted again.
+/// Compares the reports on the host with those that were posted, and clears the hash of a report that differs.
 struct Verifier<'a> {
     host: &'a Host,
     targets: &'a Targets,
@@ -175,8 +177,8 @@ impl Verifier<'_> {
         Ok(())
     }
 
-    /// Verifies the commit statuses if the pull request has a new pipeline. A new pipeline lacks the status that blocks
-    /// the merge or proves its preview.
+    /// Verifies the commit statuses if the pull request has a new pipeline. On GitLab, a commit status belongs to one
+    /// pipeline. A new pipeline therefore lacks the status that reports the preview's result and can block the merge.
     async fn verify_pipeline(&self, request: &mut TrackedRequest) -> Result<(), HostError> {
         if request.status.report.status_hash.is_none() {
             return Ok(());

@@ -2,9 +2,9 @@
 //!
 //! Missing objects are indexed too, so that creating one resumes the Workspaces that wait for it.
 //!
-//! A reconcile finds some references, such as indirect dependencies, only while it reads. If such an object changes
-//! after the read and before it is indexed, its event finds no Workspace. The index therefore remembers the recent
-//! changes, and the reconcile ends by asking `has_changes_since` whether it has missed one.
+//! Some references, such as indirect dependencies, are indexed only after the reconcile has read the referenced object.
+//! If the object changes between the read and the indexing, its watch event finds no Workspace to reconcile. The index
+//! therefore remembers the recent changes. At its end, the reconcile calls `has_changes_since` to detect a missed one.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -27,6 +27,7 @@ struct Tables {
     late_readers: BTreeSet<Reader>,
     /// The most recently changed objects, newest first.
     changes: VecDeque<ObjectKey>,
+    /// The number of all changes so far, including those that `changes` no longer has.
     change_count: usize,
 }
 

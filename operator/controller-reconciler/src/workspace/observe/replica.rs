@@ -2,8 +2,11 @@
 //!
 //! The *replica* is a copy of the state in an external backend. A failure to write it never fails an apply.
 //!
-//! An apply checks and writes the replica itself. After every other save, the status lags behind the state,
-//! which starts a separate run. Nothing is held in memory, so a restart loses no pending write.
+//! A *check* reads the replica to detect another writer's state or lock, either of which makes applies wait.
+//!
+//! An apply checks and writes the replica itself. After any other save, the serial in `status.replica` lags behind that
+//! of the state, so the reconciler starts a separate run to update the replica. Nothing is held in memory, so a restart
+//! loses no pending write.
 
 use std::time::Duration;
 
@@ -102,14 +105,15 @@ fn merge_report(
     retry: Duration,
     now: Timestamp,
 ) {
-    // A check that was stopped is due again, and has not shown that a problem has ended.
+    // A `Pending` report means that the run was stopped before it had a result. An earlier problem may therefore
+    // persist, so the status stays as it is, and the check remains due.
     if report.phase == ReplicaPhase::Pending && has_problem(replica) {
         return;
     }
 
     merge_location(replica, &report);
 
-    // An outage or an invalid setting does not undo another writer's changes.
+    // If an outage or an invalid setting prevented the check, an earlier conflict may persist, so its phase remains.
     let is_inconclusive =
         !report.is_checked && matches!(report.phase, ReplicaPhase::Unreachable | ReplicaPhase::Invalid);
     if is_inconclusive && replica.phase == ReplicaPhase::Conflict {
@@ -135,7 +139,8 @@ fn merge_report(
 fn merge_location(replica: &mut ReplicaStatus, report: &ReplicaReport) {
     let location = truncate(&report.location);
     if !location.is_empty() && location != replica.location {
-        // A location that was never written has no outdated state.
+        // If the location that is being left was never written, it holds no outdated state. The location before it then
+        // remains the former location.
         let former = match replica.serial {
             Some(_) => Some(replica.location.clone()),
             None => replica.former_location.take(),
@@ -152,13 +157,15 @@ fn merge_location(replica: &mut ReplicaStatus, report: &ReplicaReport) {
     }
 }
 
-/// Forgets a conflict after a recovery, which has adopted the other writer's state.
+/// Forgets a conflict after a `Recover` Operation, which has replaced the Workspace's state with the replica's.
 pub(crate) fn after_recovery(status: &mut WorkspaceStatus) {
     status.replica.take_if(|replica| replica.phase.holds_applies());
 }
 
-/// Compares the status with the state. `token` is the current [`check_token`], and `has_access` is whether a
-/// run could be given the configuration and credentials.
+/// Updates `status` from the current state, and determines when the next check is due.
+///
+/// `token` is the current [`check_token`]. `has_access` is whether the configuration and the credentials are available,
+/// which a run needs to reach the replica.
 pub(crate) fn observe(
     status: &mut Option<ReplicaStatus>,
     observed: &Observation,
@@ -176,7 +183,8 @@ pub(crate) fn observe(
         return ObservedReplica::default();
     }
 
-    // Without a state there is nothing to replicate, but another writer's lock can also stop the first apply.
+    // Without a state there is nothing to replicate, so the status is cleared. It remains if it reports another writer,
+    // because that must stop even the first apply.
     let stops_applies = status
         .as_ref()
         .is_some_and(|replica| replica.phase.holds_applies());
@@ -185,6 +193,7 @@ pub(crate) fn observe(
         return ObservedReplica::default();
     }
 
+    // With only the first hash, `checked_for` differs from every complete token, so a check is due.
     let replica = status.get_or_insert_with(|| ReplicaStatus {
         checked_for: settings_hash(token).to_owned(),
         ..ReplicaStatus::default()

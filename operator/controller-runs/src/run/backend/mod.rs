@@ -41,7 +41,7 @@ const TIMEOUT: Duration = Duration::from_secs(300);
 
 /// A client for one state in a backend.
 ///
-/// The run's [`Credentials`] must outlive this, because dropping them removes their files.
+/// The run's [`Credentials`] must outlive this client, because dropping them deletes the credential files.
 pub(super) struct ExternalState {
     target: Target,
     location: String,
@@ -152,8 +152,10 @@ impl ExternalState {
         matches!(self.target, Target::Hcp(_))
     }
 
-    /// For a state in HCP Terraform, checks the tags of its workspace, and that `terraform.workspace` has the same value
-    /// there as in Ashlar. Returns a warning if a difference may be harmless. Other backends need no check.
+    /// Checks that the right HCP Terraform workspace is selected. Other backends need no check.
+    ///
+    /// The workspace's tags must match, and `terraform.workspace` must have the same value there as in Ashlar. If that
+    /// value differs but the configuration may not be affected, the result is a warning instead of an error.
     pub(super) async fn check_selection(&self, bundle: &Bundle) -> Result<Option<String>, BackendError> {
         let Target::Hcp(target) = &self.target else {
             return Ok(None);
@@ -219,7 +221,8 @@ impl ExternalState {
         Ok(holder.map(|holder| self.redactor.redact(&holder.to_string())))
     }
 
-    /// Replaces `expected`, or creates the object if that is `None`. It does not check the lock.
+    /// Writes `bytes` on the condition that the backend still has `expected`, the result of an earlier [`Self::read`].
+    /// If `expected` is `None`, the object is created. The backend's lock is not checked.
     pub(super) async fn write(
         &self,
         bytes: &[u8],
@@ -280,7 +283,8 @@ impl Target {
             Self::Http(backend) => {
                 let address = backend.address.as_ref().map(|address| address.0.clone());
                 let address = address.or_else(|| environment.variable("TF_HTTP_ADDRESS"));
-                // Check the complete address: the redactor would not recognize it without its password and query.
+                // The address itself can be a secret. Check that first, because `redacted` removes the password and
+                // the query, and the redactor would not recognize the remainder.
                 match address {
                     Some(address) if !redactor.finds_secret(&address) => redacted(&address),
                     _ => "the http backend".to_owned(),

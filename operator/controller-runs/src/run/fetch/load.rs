@@ -3,6 +3,10 @@
 //! The collected files are the *bundle*. A fetch calls [`load_blocking`] and records only the bundle's digest. A later
 //! plan loads the same revision again, and [`load_matching`] verifies the result against that digest. A [`Selection`]
 //! is the set of paths that go into the bundle, and a *pin* records the version that a remote module resolved to.
+//!
+//! The *listed files* are the variable and backend files that the spec names. Unlisted files of the same kind are
+//! assumed to belong to *other environments*, such as `dev.tfvars` if the spec lists `prod.tfvars`. A *mount* places a
+//! downloaded package at a path in the bundle.
 
 use std::{
     cell::LazyCell,
@@ -58,13 +62,17 @@ pub(super) enum Scope {
 /// The result of loading a source.
 pub(super) struct Loaded {
     pub(super) bundle: Bundle,
-    /// The files in the module directories, if the bundle is more than that.
+    /// The files that the first part of the digest covers. `None` if the digest has only one part.
     module_files: Option<Bundle>,
-    /// The encoded selection. Unlike the view in the bundle, it does not name the files of other environments.
+    /// The value of `bundle.directories` before the files of other environments were omitted. The digest covers this
+    /// value, so that it does not depend on the names of those files.
     selected_paths: BTreeSet<String>,
     pub(super) pins: Vec<ModulePin>,
+    /// Whether the `source` or `version` of a module call refers to a variable or local value.
     pub(super) depends_on_variables: bool,
+    /// Identifies the settings that a destroy must not ignore, such as `prevent_destroy`.
     pub(super) destroy_settings: DestroySettings,
+    /// The paths that the load has read or looked for.
     pub(super) reads: Reads,
     /// Whether the configuration has errors, which the plan reports.
     pub(super) has_errors: bool,
@@ -103,18 +111,21 @@ impl Loaded {
 
 /// Loads the bundle of an earlier fetch, whose [`Loaded::config_digest`] was `expected`. Returns `None` if the files differ.
 ///
-/// The current variables can select other paths outside the module directories than they did during the fetch, so only the
-/// first part of the digest is compared. A change at those paths is still noticed: the paths are part of the digest, so
-/// the fetch of the next revision yields another digest in any case.
+/// Variables can select paths outside the module directories, and may have changed since the fetch. Only the first part
+/// of the digest, which does not cover such paths, is therefore compared.
+///
+/// A later edit at a newly selected path still causes a new plan. The second part covers the names of the selected
+/// paths, so the fetch of the next revision yields a different digest.
 pub(super) async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>>(
     load: impl Fn(Scope) -> F,
     hash: impl Fn(&[u8]) -> String,
     expected: &str,
 ) -> Result<Option<Bundle>, FetchError> {
-    let (expected, of_all_files) = expected.split_once('.').unwrap_or((expected, ""));
+    let (first_part, second_part) = expected.split_once('.').unwrap_or((expected, ""));
+    // A digest in an older format does not cover the executable bits or the list of variable files.
     let is_expected = |bundle: &Bundle| {
-        hash(&canonical(bundle.parts())) == expected
-            || hash(&canonical(bundle.parts_without_modes())) == expected
+        hash(&canonical(bundle.parts())) == first_part
+            || hash(&canonical(bundle.parts_without_modes())) == first_part
     };
 
     let loaded = load(Scope::Readable).await?;
@@ -126,7 +137,7 @@ pub(super) async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>
     match load(Scope::WholeSource).await {
         // Those releases also selected the whole source after an error. The first part of their digest then lacks the
         // modules with errors, so compare the second part.
-        Ok(loaded) if hash(&canonical(loaded.bundle.parts())) == of_all_files => Ok(Some(loaded.bundle)),
+        Ok(loaded) if hash(&canonical(loaded.bundle.parts())) == second_part => Ok(Some(loaded.bundle)),
         Ok(loaded) if is_expected(&loaded.bundle) => Ok(Some(loaded.bundle)),
         Ok(_) => Ok(None),
         Err(FetchError::TooLarge(_)) => Ok(None),

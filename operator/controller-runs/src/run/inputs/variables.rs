@@ -34,7 +34,7 @@ pub fn parse(
     }
 }
 
-/// The values of the plan's ephemeral variables, which are not stored with it.
+/// Parses the values of the plan's ephemeral variables. A plan stores only their names, in `given_again`.
 pub(in crate::run) fn ephemeral(
     plan: &Plan,
     values: &RawValues,
@@ -62,7 +62,8 @@ pub(in crate::run) fn listed_ephemeral(plan: &Plan, bundle: &Bundle) -> BTreeMap
     texts.collect()
 }
 
-/// Like [`ephemeral`], but a missing value becomes unknown. That suffices for a destroy in which no provider needs it.
+/// Like [`ephemeral`], but tolerates inputs that no longer exist: a missing or invalid value becomes unknown. A destroy
+/// can then still succeed, provided that no provider needs the value.
 pub(in crate::run) fn remaining_ephemeral(plan: &Plan, values: &RawValues, tfvars: Files) -> ParsedValues {
     let (mut parsed, _) = parse_valid(&plan.config, plan.options.dialect, values, tfvars);
     plan.given_again
@@ -71,10 +72,11 @@ pub(in crate::run) fn remaining_ephemeral(plan: &Plan, values: &RawValues, tfvar
         .collect()
 }
 
-/// The current values that the spec still provides for the variables of an earlier plan, such as a rotated token.
+/// The current values of an earlier plan's variables, as far as the spec still provides them. A destroy prefers these
+/// to the planned values, because a token, for example, may have been rotated since that plan.
 pub(in crate::run) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) -> ParsedValues {
     let parse = |tfvars| parse_valid(&plan.config, plan.options.dialect, &inputs.variables, tfvars);
-    let (of_spec, _) = parse(Files::new());
+    let (spec_values, _) = parse(Files::new());
     let (mut parsed, _) = parse(tfvars);
 
     // Keep a value only if the spec itself sets it. If the spec's value is unavailable, one of lower precedence, such as
@@ -85,12 +87,12 @@ pub(in crate::run) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) 
             (InputValue::Value(value, _), Some(stored)) => convert(value, &stored.ty()).is_ok(),
             (_, stored) => stored.is_some(),
         };
-        fits && of_spec.contains_key(name) && !inputs.may_lack_variable(name)
+        fits && spec_values.contains_key(name) && !inputs.may_lack_variable(name)
     });
     parsed
 }
 
-/// Replaces a value that is unavailable.
+/// The placeholder for a value that is unavailable.
 pub(in crate::run) fn unknown() -> Input {
     Input {
         value: InputValue::Value(Value::dynamic(), None),
@@ -103,7 +105,8 @@ pub(in crate::run) fn is_unavailable(input: &Input) -> bool {
     matches!(&input.value, InputValue::Value(value, _) if !value.is_wholly_known())
 }
 
-/// Returns the valid values and the errors of the others. Errors in the configuration are left to the caller that loads it.
+/// Returns the valid values, and an error for each invalid one. Errors in the configuration itself are ignored, because
+/// the caller reports them when it loads the configuration.
 fn parse_valid(
     configuration: &Files,
     dialect: Dialect,
@@ -161,6 +164,7 @@ fn raw_files(tfvars: Files) -> Vec<RawValue> {
         .collect()
 }
 
+/// Turns a parsed value into an input for the engine, with the sensitivity and the origin of `raw`.
 fn input(mut value: Value, raw: &RawValue) -> Input {
     if raw.sensitive {
         value = value.with_marks(Marks::SENSITIVE);
@@ -213,6 +217,7 @@ fn parse_one(name: &str, raw: &RawValue, module: &Module) -> Result<Values, Prob
         (Syntax::Binary, Some(_)) => return Err(Problem::Binary),
         (Syntax::Binary, None) => return Ok(Values::new()),
         (Syntax::Expression, _) => {
+            // Parse the expression as a tfvars file with one assignment. The text must not add further assignments.
             let mut values =
                 parse_tfvars(&format!("value = (\n{text}\n)\n"), &mut sources).map_err(not_expression)?;
             match values.remove("value") {

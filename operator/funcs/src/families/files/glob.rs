@@ -53,8 +53,8 @@ pub(super) fn matches(context: &dyn FunctionContext, pattern: &str) -> Result<Ve
         };
     }
 
-    // A path that has no kind is a broken link if its directory lists it, and otherwise does not exist. The paths from
-    // a final `Select` step are known to be listed.
+    // If the file kind of a path cannot be read, the path is either a broken link or does not exist. It is a broken
+    // link if its directory lists it. That needs no check after a final `Select` step, whose paths come from listings.
     let listed = matches!(steps.last(), Some(Step::Select(..)));
     let skips_broken_links = pattern.ends_with("/**") || pattern == "**";
     // All kinds are read first, because a denied path takes precedence over a broken link.

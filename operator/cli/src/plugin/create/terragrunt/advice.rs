@@ -1,6 +1,7 @@
-//! Notes about the parts of a unit that the Workspace does not reproduce.
+//! Notes about the parts of a Terragrunt *unit*, a directory with a `terragrunt.hcl`, that the Workspace does not
+//! reproduce.
 //!
-//! They are the last step in the conversion of a Terragrunt unit, and do not change the Workspace. `Note::need` marks
+//! The notes are the last step in the conversion of a unit, and do not change the Workspace. `Note::need` marks
 //! something that the user must supply or decide, and `Note::info` is only advice.
 
 use super::{
@@ -59,7 +60,7 @@ pub(super) fn advise(unit: &Unit, dependencies: &Dependencies, notes: &mut Vec<N
     ));
 }
 
-/// Names what can affect a run of Terragrunt without appearing in the rendered configuration.
+/// Adds a note for each input that can affect a run of Terragrunt, but is not in the output of `terragrunt render`.
 pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
     let checkout = unit.checkout;
     let terraform = &unit.rendered["terraform"];
@@ -77,6 +78,7 @@ pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
         ));
     }
 
+    // `rest` has the origins of the inputs whose names could not be determined from the configuration.
     let inputs = unit.trace.config.get("inputs").as_object();
     if inputs
         .rest

@@ -64,9 +64,9 @@ impl Previews {
 
     /// The users whose latest decision on the plan with this digest is `decision`.
     pub(super) fn users(&self, digest: &str, decision: ApprovalDecision) -> Vec<&str> {
-        let own = self.decisions.iter().filter(|spec| spec.digest == digest);
-        let mut latest: BTreeMap<_, _> = own.map(|spec| (&*spec.approver, spec.decision)).collect();
-        latest.retain(|_, own| *own == decision);
+        let on_plan = self.decisions.iter().filter(|spec| spec.digest == digest);
+        let mut latest: BTreeMap<_, _> = on_plan.map(|spec| (&*spec.approver, spec.decision)).collect();
+        latest.retain(|_, user_decision| *user_decision == decision);
         latest.into_keys().collect()
     }
 
@@ -103,7 +103,7 @@ impl Previews {
         }
     }
 
-    /// The names of the affected Workspaces. Without any entry, it is unknown which are affected.
+    /// The names of the affected Workspaces. Fails if the status has no entries, because the names are then unknown.
     pub(super) fn affected(&self) -> anyhow::Result<Vec<String>> {
         ensure!(
             !self.status.workspaces.is_empty(),
@@ -265,7 +265,8 @@ impl Previews {
         })
     }
 
-    /// Fails if a Workspace that the pull request may change has no plan that could be rejected.
+    /// Checks that a rejection was complete. Fails if the pull request may change a Workspace that is not in
+    /// `rejected`, for example because its preview has no plan yet.
     pub(super) fn check_rejected(
         &self,
         workspaces: &[Workspace],
@@ -291,7 +292,10 @@ impl Previews {
     }
 
     /// Removes the candidates for which the user's approval would not count, and returns a note for each. Fails if none
-    /// remains. With `yes`, or if the approval withdraws a rejection, the candidate remains and the note is a warning.
+    /// remains.
+    ///
+    /// Such a candidate is retained in two cases: the user passed `--yes`, or the approval withdraws the user's own
+    /// rejection. Its note is then a warning.
     pub(super) fn retain_counting(
         &self,
         candidates: &mut Vec<Candidate<'_>>,
@@ -347,7 +351,8 @@ impl Previews {
         }
     }
 
-    /// Fails if one of `digests` is not that of a candidate. With `yes`, it also fails if a candidate's digest is not among them.
+    /// Checks the values of `--digest`. Each must be the digest of a candidate. With `--yes`, the user must also have
+    /// passed the digest of every candidate.
     pub(super) fn check_digests(
         &self,
         candidates: &[Candidate<'_>],
@@ -382,7 +387,8 @@ impl Previews {
         Ok(())
     }
 
-    /// Checks that the permission to preview `commit` would have an effect.
+    /// A pull request from a fork is previewed only after a user allows its commit. Fails if allowing `commit` for
+    /// Workspace `name` would have no effect.
     pub(in crate::plugin) fn check_fork(&self, name: &str, commit: &str) -> anyhow::Result<()> {
         let number = self.number();
         let status = &self.status;
