@@ -44,17 +44,21 @@ pub struct Inputs<'a> {
 
 /// Supervises the apply of a plan that may have waited for longer than its credentials last.
 ///
-/// Unlike in Terraform, such an apply first reads again the data sources on which providers depend. The results are used
-/// only in provider configurations. Before the first change, the apply also opens the ephemeral resources and configures
-/// the providers that depend on no change.
+/// A provider can get its credentials from a data source, whose planned result may have expired. Unlike Terraform, such
+/// an apply therefore first rereads the data sources that providers depend on. The new results are used only in
+/// provider configurations.
+///
+/// Before the first change, the apply also opens the ephemeral resources and configures the providers that depend on no
+/// change.
 #[async_trait]
 pub trait Preflight: Sync {
     /// Returns the arguments with which to configure a provider, or an error if the provider must not be used.
     ///
-    /// `renewed` is evaluated with the data sources that were read again, and `planned` with those of the plan.
+    /// `renewed` and `planned` are two evaluations of the provider's arguments. `renewed` uses the new results of the
+    /// data sources, and `planned` uses the results in the plan.
     ///
-    /// For a provider that depends on a change, this can also be called before that change, so that the caller can
-    /// reject the arguments early. `planned` is then `None`, and `renewed` can contain unknown values.
+    /// If a provider depends on a change, the apply can also call this before that change, so that the implementation
+    /// can reject the arguments early. `planned` is then `None`, and `renewed` can contain unknown values.
     fn select_arguments(
         &self,
         config: &ProviderConfig,

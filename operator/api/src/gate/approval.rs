@@ -40,8 +40,8 @@ pub struct Approval {
     /// omitted, one PlanApproval or `approvedPlan` is enough.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub require: Option<ApprovalRequirement>,
-    /// Lets reviews on the Git host approve a plan that has the digest of a merged pull request's preview. Like
-    /// `approvedPlan`, they satisfy neither `require` nor a PlanPolicy. By default, such reviews do not count.
+    /// Lets the reviews of a merged pull request approve a plan, if the plan has the same digest as the pull request's
+    /// preview. Like `approvedPlan`, reviews satisfy neither `require` nor a PlanPolicy. By default, they do not count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pull_request_reviews: Option<ReviewRequirement>,
     /// The schema takes this field's description from its type.
@@ -120,7 +120,8 @@ pub struct PlanApprovalSpec {
     /// Name of the Workspace, in the same namespace.
     #[schemars(length(min = 1, max = 253))]
     pub workspace: String,
-    /// Digest of the plan, from the Workspace's `status.plan.digest`. `kubectl ashlar dismiss` names a hold instead.
+    /// Digest of the plan, from the Workspace's `status.plan.digest`. To end the hold of a rejected preview,
+    /// `kubectl ashlar dismiss` sets this to the digest of the hold.
     #[schemars(length(max = 71), regex(pattern = r"^sha256:[0-9a-f]{64}$"))]
     pub digest: String,
     /// Copy of the Workspace's `status.plan.basis.inputs`. Used only if `status.plan.basis.references` is absent. A
@@ -133,7 +134,8 @@ pub struct PlanApprovalSpec {
     #[serde(rename = "pullRequest", skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub pull_request: Option<String>,
-    /// `Approve` (the default) or `Reject`. One rejection blocks the plan, and holds its changes in later plans.
+    /// `Approve` (the default) or `Reject`. One rejection blocks the plan. Later plans with the rejected changes then
+    /// need approval too.
     #[serde(default)]
     pub decision: ApprovalDecision,
     /// Your username, as `kubectl auth whoami` shows it. An admission policy rejects any other value.
@@ -262,7 +264,7 @@ pub struct AuthorshipStatus {
     pub attributed_plan: Option<String>,
     /// Keyed hash of the spec that the last author wrote. For internal use.
     pub spec_hash: String,
-    /// First input digest of the spec that `specHash` identifies. For internal use.
+    /// Digest of the inputs when they were first read after the last spec edit. For internal use.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inputs: Option<String>,
 }

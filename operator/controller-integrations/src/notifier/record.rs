@@ -25,12 +25,14 @@ pub(super) struct Record {
     pub(super) gate_reported_at: u32,
     /// The hash of the drifted resources.
     pub(super) drift: u32,
-    /// The hash of the uncertain changes.
+    /// The hash of the *uncertain* changes, whose outcome is unknown after an interrupted apply.
     pub(super) uncertain: u32,
     pub(super) uncertain_count: u32,
-    /// The hash of the last plan that had started when the uncertain changes were seen. Earlier releases omit it.
+    /// The hash of the plan whose apply had started last when the uncertain changes were seen. It shows whether a later
+    /// list of uncertain changes comes from the same apply. Earlier releases omit it.
     pub(super) uncertain_attempt: u32,
-    /// The bit of each [`FailureClass::id`] that was reported since the Workspace last succeeded, and [`APPLY_FAILED`].
+    /// A bit set of the failures that were reported since the Workspace last succeeded. It has one bit for each
+    /// [`FailureClass::id`], and the bit [`APPLY_FAILED`].
     pub(super) failures: u32,
 }
 
@@ -92,7 +94,7 @@ impl Record {
     }
 }
 
-/// A short hash for a stored record. It is never zero, which means that nothing was reported.
+/// A short hash for a stored record. It is never zero, because a zero in a record means that nothing was reported.
 pub(super) fn hash(value: &Value) -> u32 {
     let digest = Sha256::digest(value.to_string());
     u32::from_be_bytes([digest[0], digest[1], digest[2], digest[3]]).max(1)

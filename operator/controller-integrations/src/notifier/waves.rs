@@ -1,12 +1,12 @@
 //! Finds the Workspaces that work on the same change. Pure.
 //!
-//! A *wave* has the Workspaces that become busy together, and the dependents that follow them. It ends when all of them are
-//! idle. Unrelated work that starts later forms another wave, so neither delays the other's messages.
-//! Waves are not stored: after a restart, all busy Workspaces form one.
+//! A *wave* has the Workspaces that become busy together, and the dependents that follow them. It ends when all of them
+//! are idle. Unrelated work that starts later forms another wave, so neither delays the other's messages. Waves are not
+//! stored: after a restart, all busy Workspaces form one.
 //!
 //! `batch` uses the waves to combine chat messages into summaries. For example, a commit that makes 50 Workspaces plan
-//! starts one wave. Each leaves it [`GAP`] after it has become idle, and the held messages are due when the last has
-//! left.
+//! starts one wave. A Workspace leaves the wave once it has been idle for [`GAP`]. `batch` holds back the messages of
+//! the wave until the last Workspace has left.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,9 +20,11 @@ use super::{activity::Phase, facts::WorkspaceFacts};
 /// How long an idle Workspace stays in its wave, and how long a wave waits for the next unrelated Workspace. This bridges
 /// pauses that no status shows, such as between two edits of one GitOps sync, or before a dependent notices new outputs.
 const GAP: Duration = Duration::from_secs(20);
-/// How long a wave accepts unrelated Workspaces. It covers one round of checks at the default `interval`.
+/// How long a wave accepts *unrelated* Workspaces, which depend on no member of a wave. At the default `interval`,
+/// every Workspace starts one drift check within this time.
 const MAX_GATHERING: Duration = Duration::from_secs(11 * 60);
-/// How long a Workspace can wait for a dependency that is missing or not selected, before it counts as blocked.
+/// How long a Workspace can wait for a dependency that is missing or that the Notifier does not select. After this
+/// time, the Workspace counts as blocked.
 const MAX_UNEXPLAINED_WAIT: Duration = Duration::from_secs(30 * 60);
 
 /// A wave is identified by the time at which it began.
@@ -84,7 +86,8 @@ pub(super) struct Remainder {
 impl Waves {
     /// Updates which Workspaces are in which wave.
     ///
-    /// `reporting` names the Workspaces with a new message, and `expected` those with a failure in its grace period.
+    /// `reporting` names the Workspaces with a new message, and `expected` those whose message is still to come: they
+    /// have failed, but a failure is reported only after a grace period.
     pub(super) fn observe(
         &mut self,
         workspaces: &BTreeMap<String, WorkspaceFacts>,
@@ -164,7 +167,8 @@ impl Waves {
         remainders
     }
 
-    /// Returns the Workspaces that have waited too long although their selected dependencies are ready.
+    /// Returns the Workspaces that have waited too long for a dependency, although all of their dependencies that the
+    /// Notifier selects are ready.
     fn update_waits<'a>(
         &mut self,
         workspaces: &'a BTreeMap<String, WorkspaceFacts>,
@@ -207,7 +211,8 @@ impl Waves {
         wave
     }
 
-    /// Whether another Workspace has fetched a revision that this one has yet to poll for.
+    /// Whether another Workspace with the same source has fetched a later revision. This one then counts as busy,
+    /// because its next poll will find that revision.
     fn is_behind(&self, facts: &WorkspaceFacts) -> bool {
         let revisions = facts.activity.source.and_then(|source| self.sources.get(&source));
         revisions.is_some_and(|revisions| facts.revision.as_ref() != Some(&revisions.latest))

@@ -1,10 +1,11 @@
 //! Retains the encrypted outputs of upstream previews for their dependents. Pure.
 //!
-//! They exist only in this process, so no edit of an object can supply a value. `listing` repeats a preview whose outputs are gone.
-//!
 //! A *dependent* reads the outputs of an *upstream* Workspace, and can be previewed with the values that the upstream's
-//! preview has planned. They are stored under the *basis* of that preview, which identifies its inputs, so that
+//! preview has planned. Those values are stored under the *basis* of that preview, which identifies its inputs, so that
 //! outdated values are never found.
+//!
+//! The outputs exist only in this process's memory, so a user cannot supply a value by editing a Kubernetes object. If
+//! they are gone, for example after a restart, the module `listing` repeats the upstream's preview.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +14,14 @@ use ashlar_controller_model::previews::planned_outputs::PlannedOutputs;
 
 use super::{basis::ChangedOutputs, entry, supply::Supply};
 
-/// The outputs of one change, by the name of the Workspace and the basis of its entry.
+/// The planned outputs for one proposed change, such as a pull request. The key is the name of the upstream Workspace
+/// and the basis of its preview.
 #[derive(Default)]
 pub(super) struct OutputCache(BTreeMap<(String, String), PlannedOutputs>);
 
 impl OutputCache {
-    /// Stores the outputs of the result that `entry` has just recorded, if a dependent reads one that changes.
+    /// Stores the outputs of the preview whose result `entry` has just recorded. They are stored only if the preview
+    /// changes an output that a dependent reads.
     pub(super) fn insert(&mut self, entry: &WorkspacePreview, outputs: PlannedOutputs) {
         if ChangedOutputs::of(entry).is_some() {
             self.0.insert((entry.name.clone(), entry.basis.clone()), outputs);
@@ -29,7 +32,8 @@ impl OutputCache {
         self.0.get(&(name.to_owned(), basis.to_owned()))
     }
 
-    /// The planned outputs for a preview, or `None` if it cannot start.
+    /// The planned outputs that a dependent's preview receives, by upstream Workspace. The map is empty if the preview
+    /// uses the current outputs. Returns `None` if required outputs are unavailable, so that the preview cannot start.
     pub(super) fn resolve(&self, supply: &Supply) -> Option<BTreeMap<String, PlannedOutputs>> {
         match supply {
             Supply::Current | Supply::OverLimit => Some(BTreeMap::new()),

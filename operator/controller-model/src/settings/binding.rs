@@ -9,8 +9,11 @@ use serde_json::json;
 
 use crate::settings::{inputs::RunInputs, variables::is_document_key};
 
-/// The part of a plan's digest that covers the provider settings, the ServiceAccount, the `bindings` of the run's
-/// settings, and the variables named in `ephemeral`, whose values the plan itself does not store.
+/// The part of a plan's digest that covers the provider settings, the ServiceAccount, the `bindings` and the ephemeral
+/// variables.
+///
+/// `bindings` names the provider configurations that the spec refers to, and the image of the Job. `ephemeral` names
+/// the ephemeral variables. They are hashed here because the plan itself does not store their values.
 pub fn for_digest(
     inputs: &RunInputs,
     account: Option<&String>,
@@ -19,7 +22,8 @@ pub fn for_digest(
     keys: &WorkspaceKeys,
 ) -> String {
     let variables = inputs.variables.iter().filter(|(name, _)| {
-        // A variables file can set any variable.
+        // A *document* is a whole variables file. It can set any variable, so it is hashed if any variable is
+        // ephemeral.
         ephemeral.contains(name.as_str()) || (is_document_key(name) && !ephemeral.is_empty())
     });
     let variables: Vec<_> = variables

@@ -25,7 +25,7 @@ use parking_lot::Mutex;
 use self::limits::{EvaluationLimits, cancellation_error, shortage_error};
 use self::memory::{Evictable, Memory, Reservations};
 
-/// A run is large once it needs more than this fraction of a size limit.
+/// A run is *large* once it needs more than a size limit divided by this.
 const LARGE_RUN_DIVISOR: u64 = 8;
 
 /// The clock and the cancellation signal of a run.
@@ -126,12 +126,14 @@ impl Budget {
         })
     }
 
-    /// Adds memory, before it is allocated. It counts until the run ends, unless it is assigned to a value.
+    /// Adds memory, before it is allocated. Memory that is then assigned to a value (see `reservations`) counts while
+    /// that value is in use. Other memory counts until the run ends.
     pub fn reserve(&self, bytes: u64) -> Result<(), Exhausted> {
         self.check_memory(self.memory.reserve(bytes, self.limits.memory_bytes))
     }
 
-    /// Starts collecting the reservations for a value. Calls can be nested.
+    /// Starts collecting the memory that is reserved while a value is computed, so that it can be assigned to that
+    /// value. Calls can be nested.
     #[inline]
     pub fn reservations(&self) -> Reservations<'_> {
         self.memory.reservations(self.limits.memory_bytes)
@@ -207,7 +209,8 @@ impl Budget {
         result
     }
 
-    /// Resets the instances and planned values. A destroy plan walks the configuration more than once.
+    /// Resets the counts of instances and planned values. A destroy plan walks the configuration more than once, and
+    /// would otherwise count them repeatedly.
     pub fn start_walk(&self) {
         let mut usage = self.usage.lock();
         usage.instances = 0;
@@ -242,7 +245,8 @@ impl Budget {
         self.failed.store(true, Ordering::Relaxed);
     }
 
-    /// Whether `total` is within `limit`. The first total that makes the run large also needs the monitor's admission.
+    /// Whether `total` is within `limit`. When the run first becomes large, this also waits for the monitor to admit
+    /// it, and fails the run if the monitor declines.
     fn fits(&self, total: u64, limit: u64) -> bool {
         let is_large = total > limit / LARGE_RUN_DIVISOR && total <= limit;
         if is_large

@@ -4,8 +4,9 @@
 //! Each start therefore reserves the memory that recent processes of its binary used. [`super::rules`] decides which
 //! start proceeds. Without a cgroup memory limit, no start waits.
 //!
-//! A waiting start polls, and holds no lock. Its task can be blocked by a call to a provider function, which may have to
-//! start a provider too. If the waiting start held a lock, the two would deadlock.
+//! A waiting start polls, and holds no lock. The reason is that a call to a provider function blocks its whole task,
+//! and may start another provider. If a start in the same task were waiting with a lock, the call would wait for that
+//! lock, and the blocked task could never release it.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -33,8 +34,8 @@ const RESERVATION_PERIOD: Duration = Duration::from_secs(30);
 /// The estimate for a binary that has not been measured. It suffices for the large cloud providers.
 const DEFAULT_ESTIMATE: u64 = 256 << 20;
 const MAX_ESTIMATES: usize = 256;
-/// The bit that marks the [`RunId`] of a *deferred* run: a periodic check, which gets memory after the other runs. Lower
-/// IDs go first, so the highest bit ranks a run behind all runs without it.
+/// The bit that marks the [`RunId`] of a *deferred* run: a periodic drift check, which gets memory after the other
+/// runs. Lower IDs go first, so the highest bit ranks a run behind all runs without it.
 const DEFERRED: RunId = 1 << 63;
 
 fn is_deferred(run: RunId) -> bool {
@@ -102,8 +103,8 @@ impl State {
         }
     }
 
-    /// Returns the runs whose namespace has less than its share of the memory: it has no process, while another namespace
-    /// has several runs with processes. Deferred runs are left out.
+    /// Returns the runs whose namespace has less than its fair share of the memory. That is the case if the namespace
+    /// has no process, while another namespace has several runs with processes. Deferred runs are left out.
     fn below_share(&self, active: &BTreeSet<RunId>) -> BTreeSet<RunId> {
         let holders: Vec<&String> = active.iter().filter_map(|run| self.namespaces.get(run)).collect();
         let distinct: BTreeSet<&String> = holders.iter().copied().collect();
@@ -169,7 +170,7 @@ impl RunGate {
         }
     }
 
-    /// Ranks this run as if it were newer than every run that is not deferred.
+    /// Marks this run as deferred, so that it gets memory after every run that is not deferred.
     pub(crate) fn defer_to_other_runs(&mut self) {
         self.run |= DEFERRED;
     }
@@ -186,8 +187,9 @@ impl RunGate {
         }
     }
 
-    /// Waits while a run that is not deferred is waiting for memory. A check calls this before it joins a shared process,
-    /// because joining would keep that process and its memory in use. A run that already has a process does not wait.
+    /// Waits while a run that is not deferred is waiting for memory. A drift check calls this before it uses a provider
+    /// process that several checks share, because that use would prevent the process from exiting and freeing its
+    /// memory. A run that already has a process does not wait.
     pub(crate) async fn yield_to_other_runs(&self) {
         let must_wait = || {
             let state = self.gate.state.lock();
@@ -201,7 +203,8 @@ impl RunGate {
         }
     }
 
-    /// Waits until a process of `binary` may start. `reclaim` tries to free memory, and returns whether it will.
+    /// Waits until a process of `binary` may start. `reclaim` tries to free memory, and returns whether some is about
+    /// to be freed.
     pub(crate) async fn admit(
         &self,
         provider: &ashlar_addr::Provider,
@@ -219,8 +222,8 @@ impl RunGate {
             };
             let is_overdue = self.timed_out.load(Ordering::Relaxed) || since.elapsed() >= self.gate.max_wait;
 
-            // `reclaim` takes the pool's lock, so the gate's lock is released for that call. The state can change meanwhile,
-            // so the demand is computed again for the decision.
+            // `reclaim` locks the pool of provider processes, so the gate's lock is released for that call. The state
+            // can change meanwhile, so the demand is computed again for the decision.
             let demand = self.gate.state.lock().demand(self.run, binary, usage);
             let needs_memory = demand.needs_memory();
             let is_reclaiming = needs_memory && reclaim();
@@ -228,8 +231,8 @@ impl RunGate {
                 let mut state = self.gate.state.lock();
                 let demand = state.demand(self.run, binary, usage);
                 let wait = WaitState {
-                    // If this start needed no memory above, `reclaim` was not called. Should another start have taken the
-                    // memory since, wait as if memory were being freed, so that the next poll calls `reclaim`.
+                    // If this start needed no memory above, `reclaim` was not called. Another start may have taken the
+                    // memory since. Wait as if memory were being freed, so that the next poll calls `reclaim`.
                     is_reclaiming: is_reclaiming || !needs_memory,
                     is_overdue,
                 };

@@ -1,7 +1,8 @@
 //! The server side of a sidecar: starts a provider, and forwards connections to it from a fixed address.
 //!
-//! A plugin chooses its own socket, so clients cannot know that address in advance. The relay does not encrypt
-//! the traffic, and recognizes only a request to restart the provider. Access is controlled only by the listen address.
+//! A plugin chooses its own socket, so clients cannot know the plugin's address in advance. The *relay* gives them a
+//! fixed one. It does not encrypt the traffic, and does not interpret it, except to recognize a request to restart the
+//! provider. Access is controlled only by the listen address.
 
 use std::{ffi::OsString, future::Future, io, path::Path, pin::pin, process::Stdio, time::Duration};
 
@@ -51,7 +52,7 @@ pub enum RelayOutcome {
 /// Starts a provider, and forwards connections to it until it exits. Dropping the future kills the provider.
 ///
 /// After `stop` completes, the relay accepts no connections but continues to serve the open ones, because the operator
-/// may be applying a change when their Pod is terminated.
+/// may be applying a change when the Pod that it shares with the sidecar is terminated.
 pub async fn relay(
     listen: &ListenAddress,
     program: &Path,
@@ -212,7 +213,8 @@ async fn serve(
     // Completes after a stop or a restart request, and returns whether it was a restart.
     let accept = async {
         let mut connections = JoinSet::new();
-        let request = accept_connections(&listener, address, MAX_CONNECTIONS, &mut connections, stop).await;
+        let restart_request =
+            accept_connections(&listener, address, MAX_CONNECTIONS, &mut connections, stop).await;
         // Close the listener, so that new clients fail instead of waiting.
         drop(listener);
         if let ListenAddress::Unix(path) = listen {
@@ -220,8 +222,8 @@ async fn serve(
         }
 
         // A stop waits for the open connections, but a restart does not.
-        while request.is_none() && connections.join_next().await.is_some() {}
-        request.is_some()
+        while restart_request.is_none() && connections.join_next().await.is_some() {}
+        restart_request.is_some()
     };
 
     // Discard further output, because a full pipe would block the provider.

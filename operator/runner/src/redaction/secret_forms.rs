@@ -51,8 +51,8 @@ const SETTINGS: [&str; 19] = [
 ];
 
 /// The longest secret whose JSON-escaped, percent-encoded and embedded base64 forms are generated. A longer secret,
-/// such as a private key, gets only its plain base64 and HCL forms. Its lines are redacted individually, which also covers
-/// escaped text.
+/// such as a private key, gets only its plain base64 and HCL forms. The redactor also searches for each of its lines,
+/// and so finds them in text whose line breaks are escaped.
 const MAX_ESCAPED_BYTES: usize = 256;
 /// The longest secret whose plain base64 and HCL forms are generated.
 const MAX_BASE64_BYTES: usize = 16 << 10;
@@ -155,11 +155,11 @@ pub fn json_fields(text: &str) -> Vec<String> {
 
 /// Whether an environment variable may hold a credential, so that its value is masked. The name can be in any case.
 ///
-/// This also matches ordinary settings, so it is no reason to reject a value.
+/// This also matches some ordinary settings. Use it only to mask a value, never to reject one.
 pub fn is_secret_name(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
-    // The word `compat` ends with `pat`, the abbreviation of a personal access token, so it is removed first. Such a
-    // variable holds a switch, and masking a value such as `true` would hide that word everywhere.
+    // Remove `compat` first, because it would match `pat`, the abbreviation of a personal access token. A compatibility
+    // variable has a value such as `true`, and masking that value would hide the word everywhere.
     is_credential_variable(&name.replace("compat", "-"))
         || HINTED_NAME.as_ref().is_none_or(|pattern| pattern.is_match(&name))
 }
@@ -300,8 +300,8 @@ fn names_public_key(line: &str) -> bool {
 
 /// Whether `value` is a credential, given that its lowercase `name` ends like the name of one.
 ///
-/// Kubernetes manifests and Helm values use some of those names for references and labels, such as `key`, `topologyKey`
-/// and `existingSecret`.
+/// The name alone is not enough. In Kubernetes manifests and Helm values, names such as `key`, `topologyKey` and
+/// `existingSecret` denote labels and references instead of credentials.
 fn is_credential(name: &str, value: &str) -> bool {
     match name {
         "key" | "auth" => value.len() >= MIN_AMBIGUOUS_BYTES,

@@ -62,7 +62,8 @@ impl BackendClient {
 
         let client = self.with_retries(backend.retries.or_else(|| variable("RETRY_MAX")?.parse().ok()));
         let request = with_headers(Request::get(self.deadline()), backend)?;
-        // Unlike scoped credentials, custom headers would follow a redirect to another host.
+        // The credentials in `auth` are sent only to the original host, but custom headers would follow a redirect to
+        // any host. They can contain secrets, so a request with custom headers follows no redirects.
         let mut response = if backend.headers.is_empty() {
             client.send(&address, &auth, request).await?
         } else {

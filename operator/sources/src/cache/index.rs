@@ -18,15 +18,15 @@ use crate::{
 
 const ATTACHMENT_FILE: &str = "attachment.json";
 
-/// The content that a source had at one revision. Earlier versions read only `digest` and `revision`.
+/// The content that a source had at one revision. Earlier releases of Ashlar read only `digest` and `revision`.
 #[derive(Serialize, Deserialize)]
 pub(super) struct IndexEntry {
     pub(super) digest: String,
     revision: String,
-    /// False if an earlier version wrote the entry. The substitutions are then unknown.
+    /// False if an earlier release wrote the entry. The substitutions are then unknown, so the entry counts as missing.
     #[serde(default)]
     records_substitutions: bool,
-    /// The digest of the cache entry with the [`Attachment`], unless that is empty.
+    /// The digest of the cache entry with the [`Attachment`]. `None` if the attachment is empty.
     attachment: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     commit: Option<CommitMetadata>,
@@ -34,8 +34,8 @@ pub(super) struct IndexEntry {
 
 /// The data that the content's digest does not cover: the entries that unpacking replaced, and the conflicts of a merge.
 ///
-/// An untrusted package determines its size. It is therefore stored as a cache entry of its own, which counts against the
-/// cache's size limit, instead of in the index.
+/// An untrusted package can make this data large. The data is therefore not stored in the index, but as a cache entry
+/// of its own, which counts against the cache's size limit.
 #[derive(Default, PartialEq, Serialize, Deserialize)]
 struct Attachment {
     substitutions: Substitutions,

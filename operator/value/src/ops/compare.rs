@@ -32,7 +32,8 @@ pub fn less(a: &Value, b: &Value) -> Result<Value, OpError> {
     Ok(bool_result(result, a.marks().union(b.marks())))
 }
 
-/// Returns `None` if the intervals overlap.
+/// Whether one number is less than another, given the intervals of their possible values. Returns `None` if the
+/// intervals overlap, because the result is then unknown.
 fn is_below(a: &Interval, b: &Interval) -> Option<bool> {
     if a.high.compare(&b.low).is_lt() {
         Some(true)

@@ -21,13 +21,15 @@ pub(super) struct Outline {
     pub(super) has_content: bool,
     pub(super) has_variables: bool,
     pub(super) requires_variables: bool,
+    /// Whether the module mentions `terraform.workspace` or `tofu.workspace`.
     pub(super) reads_workspace: bool,
     /// Whether a child module comes from SSH or from HCP Terraform's private registry.
     pub(super) calls_private_modules: bool,
     pub(super) uses_local_exec: bool,
     /// The paths of the local child modules, relative to this one.
     pub(super) calls: BTreeSet<String>,
-    /// The version constraints that exclude every implemented release, as `FILE:LINE (CONSTRAINT)`.
+    /// The `required_version` constraints that exclude every Terraform or OpenTofu release that Ashlar implements, as
+    /// `FILE:LINE (CONSTRAINT)`.
     pub(super) pins: Vec<String>,
 }
 

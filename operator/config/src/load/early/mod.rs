@@ -60,7 +60,7 @@ struct Locals {
     errors: Diags,
 }
 
-/// A required local value has errors, which the scope has collected.
+/// The error for a required local value that could not be evaluated. `EarlyScope::into_errors` returns the diagnostics.
 pub(crate) struct LocalFailed;
 
 /// A step in the depth-first evaluation of local values.
@@ -260,6 +260,7 @@ impl<'m> EarlyScope<'m> {
         }
 
         let (value, errors) = evaluate(&local.expr, self);
+        // A function needed files that are not available. The local is then unknown, and its errors are ignored.
         if self.context.take_needed_files() {
             return Some(Value::dynamic());
         }

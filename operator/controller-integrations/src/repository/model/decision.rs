@@ -1,4 +1,5 @@
-//! What a Repository's task does next. The new statuses of its PullRequests are in the `Memory`.
+//! What a Repository's task does next. The new statuses of its PullRequest objects are not part of the decision. They
+//! are in the task's `Memory`.
 
 use std::collections::BTreeMap;
 
@@ -16,16 +17,18 @@ use crate::preview::{
 #[derive(Default)]
 pub(crate) struct RepositoryDecision {
     pub(crate) cancelled: Vec<PreviewKey>,
-    /// The plans whose checks are stopped, and whose exports are deleted.
+    /// The plans that were exported as the input of checks, and are no longer needed. `act` stops their checks and
+    /// deletes the exports.
     pub(crate) released: Vec<Export>,
     /// The previews to start, with the number of their pull request.
     pub(crate) started: Vec<(i64, Vec<DuePreview>)>,
+    /// The new results of checks, to record in the Runs of the previews.
     pub(crate) checked: Vec<CheckUpdate>,
     pub(crate) queue_statuses: Vec<QueueStatus>,
     pub(crate) reporting: Reporting,
     /// The numbers of the PullRequests to delete.
     pub(crate) expired: Vec<i64>,
-    /// When something is due, other than a poll.
+    /// When the task must wake up for work other than a regular poll of the host.
     pub(crate) wake_at: Option<Instant>,
 }
 
@@ -36,8 +39,8 @@ pub(crate) struct QueueStatus {
     pub(crate) status: CommitStatus,
 }
 
-/// Whether a report is to be posted. Each step reports at most one pull request, so that many due reports
-/// delay nothing else.
+/// Whether to post a *report*: the comment and the commit statuses of a pull request. A decision has at most one
+/// report, so that a backlog of reports does not delay the task's other work.
 #[derive(Default)]
 pub(crate) enum Reporting {
     /// The host is unavailable, or no report is due yet.
@@ -69,7 +72,7 @@ pub(crate) struct CommentDraft {
 }
 
 pub(crate) struct StatusUpdate {
-    /// The Repository's own context, with which the names of all its statuses start.
+    /// The *context* (the name) of the Repository's main commit status. The names of its other statuses start with it.
     pub(crate) context: String,
     /// In the order in which to post them.
     pub(crate) statuses: Vec<WantedStatus>,
@@ -80,13 +83,13 @@ pub(crate) struct StatusUpdate {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct WantedStatus {
     pub(crate) status: CommitStatus,
-    /// Whether the status only serves to overwrite an earlier one with the same name, after the target branch has
-    /// changed. It is not posted if the host shows none.
+    /// Whether this is a *replacement*, which only overwrites a status left from the pull request's earlier target
+    /// branch. A replacement is not posted if the host shows no status with the same name.
     pub(crate) is_replacement: bool,
 }
 
 impl WantedStatus {
-    /// Whether the host needs no write. `states` are the statuses that it shows, by context.
+    /// Whether this status need not be posted. `states` are the statuses that the host shows, by context.
     pub(crate) fn is_shown(&self, states: &BTreeMap<String, StatusState>) -> bool {
         match states.get(&self.status.context) {
             Some(shown) => *shown == self.status.state || !self.replaces(*shown),
@@ -96,8 +99,8 @@ impl WantedStatus {
 
     /// Whether this status should be posted over one with the state `earlier`.
     ///
-    /// The only exception is on GitLab, where the replacement is a failure. An earlier success remains there, because
-    /// any other status in the pipeline would block the merge into the new target.
+    /// This is true except in one case. On GitLab, a replacement has the state `Failure`, and it does not overwrite a
+    /// success. A failure in the pipeline would block the merge into the new target branch.
     pub(crate) fn replaces(&self, earlier: StatusState) -> bool {
         !(self.is_replacement && self.status.state == StatusState::Failure && earlier == StatusState::Success)
     }

@@ -7,7 +7,7 @@ use ashlar_clock::Instant;
 use ashlar_controller_reconciler::policy::Problem;
 use ashlar_githost::{HostError, HostErrorKind};
 
-/// The delay doubles this many times, to about four minutes.
+/// The retry delay starts at one second, and doubles up to this many times, to about four minutes.
 const MAX_DOUBLINGS: u32 = 8;
 
 pub(crate) struct HostFailure {

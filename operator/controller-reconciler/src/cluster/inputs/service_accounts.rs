@@ -57,7 +57,10 @@ impl ServiceAccounts {
         })
     }
 
-    /// The client for a Workspace's references, or why it may not have one. The outer error is a failed request.
+    /// Returns the client that reads the objects that a Workspace references. It impersonates `account`, if one is
+    /// named.
+    ///
+    /// The inner error says why the Workspace's choice of account is rejected. The outer error is a failed API request.
     pub async fn client(
         &self,
         client: &Client,
@@ -120,7 +123,10 @@ impl ServiceAccounts {
     }
 }
 
-/// Whether providers get a kubeconfig. Without `allows_default`, only `spec.providers.kubeconfig` gives them one.
+/// Whether providers get a kubeconfig. `spec.providers.kubeconfig` decides, if it is set.
+///
+/// Otherwise, they get one only if `allows_default` is true, and the Workspace names a ServiceAccount and sets no
+/// `KUBE_*` variable of its own.
 pub(crate) fn wants_kubeconfig(spec: &WorkspaceSpec, allows_default: bool) -> bool {
     let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
     let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());

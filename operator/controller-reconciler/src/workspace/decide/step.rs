@@ -29,14 +29,16 @@ pub(super) fn next(observed: &Observation) -> Decision {
     }
 }
 
-/// The last steps of a deletion. A state that is unreadable, not owned or only planned against is left
-/// untouched.
+/// The last steps of a deletion. The state is left untouched if it is unreadable, if the Workspace does not own it, or
+/// if the mode is `PlanOnly`.
 fn release(observed: &Observation) -> Decision {
     let is_read_only = observed.mode == Mode::PlanOnly && !observed.state.lineage.is_empty();
 
-    // The state's next Workspace must inherit holds, a handover and a suspension, so a finalize run stores them with
-    // the state. It does so even if the observation is not reliable. Each part of `has_unstored_record` implies that
-    // the state is readable and owned, so in that case only something else, such as an input, was unreadable.
+    // The next Workspace that uses the state must inherit the holds, and any handover or suspension. A finalize run
+    // therefore stores these records with the state.
+    //
+    // The run is needed even if the observation is not *reliable*, for example because an input was unreadable. That is
+    // safe, because each part of `has_unstored_record` implies that the state itself is readable and owned.
     let has_unstored_release = observed.must_record_release()
         && observed.state.is_own()
         && observed.conflict.is_none()
@@ -51,7 +53,8 @@ fn release(observed: &Observation) -> Decision {
         return Decision::RemoveFinalizer;
     }
 
-    // Try to write the replica only once, because neither an outage nor a user's lock may block the deletion.
+    // Update the *replica*, the copy of the state in an external backend. Try only once, because neither an outage nor
+    // a user's lock may block the deletion.
     if observed.replica.has_untried_write && observed.lock.is_none() {
         return Decision::Replicate;
     }
@@ -66,7 +69,8 @@ fn release(observed: &Observation) -> Decision {
 fn operate(observed: &Observation, operation: &ObservedOperation) -> Decision {
     let kind = PlanKind::Operation;
 
-    // Only an import needs the configuration, so other Operations do not wait for polls or retries.
+    // Only an import needs the configuration, so only an import waits for every fetch that is due. Other Operations
+    // fetch only if the source must be checked for a new revision, for example after an edit of the spec.
     let needs_check = observed.source.as_ref().is_some_and(|source| source.needs_check);
     if (operation.imports || needs_check) && source::is_fetch_due(observed, FetchFor::PollsAndEdits) {
         return Decision::Fetch(kind);
@@ -85,7 +89,7 @@ fn operate(observed: &Observation, operation: &ObservedOperation) -> Decision {
     }
 }
 
-/// The step towards an applied plan of this kind: plan, apply, or rest.
+/// The step towards an applied plan of this kind: plan, apply, or stay idle.
 fn converge(observed: &Observation, kind: PlanKind) -> Decision {
     // Without inputs, the next step is nominally a plan. An obstacle stops it, and reports the missing input.
     let Some(Ok((inputs, from))) = observed.task_inputs() else {
@@ -138,7 +142,8 @@ fn replan_cause(observed: &Observation, plan: &ObservedPlan) -> Option<Cause> {
         return Some(Cause::Invoked);
     }
 
-    // A plan from a read-only mode did not take ownership of the state.
+    // A plan from a read-only mode did not take ownership of the state. If the mode now changes infrastructure, a new
+    // plan must take it.
     let lacks_ownership = plan.standing != Standing::Applied
         && observed.state.foreign
         && observed.mode.changes_infrastructure();
@@ -148,7 +153,8 @@ fn replan_cause(observed: &Observation, plan: &ObservedPlan) -> Option<Cause> {
 
     let has_outdated_drift = !is_done && plan.has_outdated_drift;
     let has_outdated_rules = can_apply(observed, plan) && observed.findings.is_outdated;
-    // Checks also run in `PlanOnly` mode, so a missing export always needs a new plan.
+    // Changed rules matter only for a plan that can be applied. Checks, however, also run in `PlanOnly` mode. Their
+    // input is the *export*, a masked copy of the plan. If it is gone, a new plan must create it in every mode.
     if has_outdated_drift || has_outdated_rules || observed.findings.lacks_export() {
         return Some(Cause::PolicyChanged);
     }

@@ -14,8 +14,8 @@ use serde_json::json;
 
 use crate::{resolve::Resolution, workspace::observation::ObservedState};
 
-/// Gives a trial its own input digest, so that its plan becomes invalid with another backend, or in a mode that
-/// applies. Without a trial, clears `status.backend`.
+/// During a trial, adds the backend to the input digest. The trial's plan then becomes invalid if the backend changes,
+/// or if the Workspace switches to a mode that applies. Without a trial, clears `status.backend`.
 pub(super) fn track_trial(
     status: &mut WorkspaceStatus,
     spec: &WorkspaceSpec,
@@ -31,8 +31,8 @@ pub(super) fn track_trial(
     }
 }
 
-/// Ends the backoff of a failure that an edit of `spec.state` can fix, because the input digest does not
-/// cover that field.
+/// After an edit of the spec, clears a failure that a change to `spec.state` can fix, which ends its backoff. The input
+/// digest does not cover `spec.state`, so the edit alone would cause no retry.
 pub(super) fn retry_after_edit(status: &mut WorkspaceStatus) {
     let lacks_state = status.state.is_none();
     status
@@ -47,7 +47,8 @@ pub(super) fn retry_after_edit(status: &mut WorkspaceStatus) {
 /// Whether the outputs must not be published yet.
 ///
 /// A trial publishes none. A state that was copied from a backend or a replica can have secrets in outputs that are not
-/// marked as sensitive. Only a plan finds those, so its outputs wait for a plan.
+/// marked as sensitive. Only a plan finds those secrets, so the outputs of such a state wait until a plan has no
+/// changes or is applied.
 pub(super) fn delays_outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, state: &ObservedState) -> bool {
     let is_in_sync = status
         .plan

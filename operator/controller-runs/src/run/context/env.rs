@@ -31,9 +31,10 @@ pub(crate) struct RunEnv {
 /// The settings and caches that the runs of one process share.
 pub struct SharedResources {
     pub client: Client,
-    /// May answer reads from a cache that includes the requests of `client`.
+    /// May answer reads from a cache, which reflects the writes made through `client`. A Job has no cache.
     pub cached_client: Client,
-    /// In a Job, acts as the Pod's ServiceAccount. The operator impersonates the account instead.
+    /// In a Job, the client that acts as the Pod's ServiceAccount. `None` in the operator, which impersonates the
+    /// Workspace's ServiceAccount instead.
     pub account_client: Option<Client>,
     /// The directory of the files that mark plans in progress (`RunMarker`). It survives a restart of the container.
     pub markers: PathBuf,
@@ -50,17 +51,18 @@ pub struct SharedResources {
     pub sidecars: BTreeMap<Provider, Sidecar>,
     /// Idle provider processes, if reuse is enabled.
     pub pool: Option<Arc<WarmPool>>,
-    /// Set if periodic checks share provider processes, which requires `pool`.
+    /// Set if periodic drift checks share provider processes, which requires `pool`.
     pub sharing: Option<Sharing>,
     pub fetcher: SharedFetcher,
     pub credentials: CredentialStore,
     pub active_runs: ActiveRuns,
+    /// Stops a preview if another run needs its memory or its working directory.
     pub precedence: crate::run::precedence::Precedence,
 }
 
 /// Counts the runs that have been admitted, by namespace.
 ///
-/// The runs of a namespace hold clones of one `ActiveRun`, so its reference count is their number.
+/// The runs of a namespace hold clones of one `ActiveRun`, so its reference count is the number of those runs.
 #[derive(Default)]
 pub struct ActiveRuns(Mutex<BTreeMap<String, Weak<()>>>);
 
@@ -80,7 +82,7 @@ impl ActiveRuns {
         self.0.lock().values().map(Weak::strong_count).sum()
     }
 
-    /// Whether the namespace has no run while another has several.
+    /// Whether the namespace has less than its fair share: it has no active run, while another namespace has several.
     pub(in crate::run) fn is_below_share(&self, namespace: &str) -> bool {
         let all = self.0.lock();
         let has_run = all.get(namespace).is_some_and(|runs| runs.strong_count() > 0);

@@ -1,4 +1,5 @@
-//! The Job's side of the provider cache. It connects directly, never through a proxy.
+//! The client with which a Job gets providers and schemas from the operator's cache. It connects directly, never
+//! through a proxy.
 
 use std::{
     io::{self, Read},
@@ -15,13 +16,14 @@ use tokio::net::TcpStream;
 
 use super::channel::{Channel, IDLE_TIMEOUT, MAX_MESSAGE_BYTES, Reply, Request, within};
 
-/// Allows for one lost DNS query.
+/// Long enough for the resolver to repeat one lost DNS query.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(8);
 
 pub(in crate::manager) struct CacheClient(pub(in crate::manager) Ticket);
 
 impl CacheClient {
-    /// Returns the first result, and the channel for anything that follows it.
+    /// Sends `request` on a new connection, and returns the result. It also returns the channel, because some requests
+    /// continue: the files of a package follow the result, and so does the upload of a schema.
     async fn request<T: DeserializeOwned>(
         &self,
         request: Request,

@@ -1,12 +1,13 @@
 //! Groups the unread objects that a provider would normalize in the same way.
 //!
 //! A minimal refresh reads only some objects, but its plan should have the same digest as a plan that reads all of
-//! them. The digest covers all instances of a resource, even if a change refers to only one. A provider can *normalize*
-//! an object in the first read after a write, for example by turning `tags = null` into `tags = {}`. An unread instance
-//! would miss that, and the digests would differ.
+//! them. The digest covers all instances of a resource, even if a change refers to only one.
 //!
-//! Instances with the same null and empty attributes are normalized alike, so reading one of them, the *sample*, is
-//! enough to notice.
+//! A provider can *normalize* an object in the first read after a write, for example by turning `tags = null` into
+//! `tags = {}`. An instance that is not read retains the old form, so the two plans would have different digests.
+//!
+//! Instances with the same null and empty attributes are normalized alike, so they form a *group*. Reading one of them,
+//! the *sample*, shows whether the provider would normalize the whole group.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -26,7 +27,7 @@ pub(super) struct Group<'c> {
 }
 
 impl<'c> Group<'c> {
-    /// The referenced objects or, without any, one sample.
+    /// The objects to read: all referenced objects, or one sample if the group has no referenced object.
     pub(super) fn to_read(&self) -> &[&'c Change] {
         if self.referenced.is_empty() {
             self.others.get(..1).unwrap_or_default()
@@ -36,7 +37,8 @@ impl<'c> Group<'c> {
     }
 }
 
-/// Groups the unread objects that are `referenced`, or that belong to a resource that the plan has `used`.
+/// Groups the unchanged managed objects that have not been read. An object is included if a change refers to it
+/// (`referenced`), or if the apply can use the value of its resource (`used`).
 pub(super) fn groups<'c>(
     changes: &'c [Change],
     reads: &Reads,

@@ -75,7 +75,8 @@ pub struct Engine<'a> {
     pub(crate) may_defer: bool,
     /// The instances and nodes that this walk has deferred so far.
     pub(crate) deferrals: Mutex<Deferrals>,
-    /// The deferral capability that providers are configured with. It is the same in all walks of a plan and its apply.
+    /// Whether providers are configured to allow deferral. Unlike `may_defer`, this is the same in all walks of a plan
+    /// and its apply.
     allow_deferral: bool,
     pub(crate) hooks: &'a dyn Hooks,
     providers: &'a dyn Providers,
@@ -188,7 +189,8 @@ impl<'a> Engine<'a> {
         call.await
     }
 
-    /// How many nodes, instances or steps to run concurrently. This keeps every permit in use without a future for each.
+    /// How many nodes, instances or steps to run concurrently. This is enough to keep every permit in use, and avoids
+    /// creating futures for all the work in advance.
     ///
     /// A planning walk applies the limit at three nested levels: to nodes, to a node's module instances, and to their
     /// resource instances. The total can therefore be much larger.

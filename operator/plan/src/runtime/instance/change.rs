@@ -28,8 +28,9 @@ pub struct PlannedInstance {
     pub config: Value,
     /// If the object is replaced, the new object in the form that `replace_triggered_by` compares with the old one.
     ///
-    /// It has the marks from the configuration, but not those from the schema, as in Terraform. The old object has both,
-    /// so a trigger on a sensitive attribute fires even if the attribute's value is unchanged.
+    /// As in Terraform, it has the marks (such as `sensitive`) from the configuration, but not those from the schema.
+    /// The old object has both kinds. A trigger on an attribute that the schema declares sensitive therefore fires even
+    /// if the value is unchanged.
     pub watched: Option<Value>,
     /// Warnings.
     pub diags: Diags,
@@ -40,7 +41,8 @@ pub struct PlannedInstance {
 pub struct ChangeOverrides {
     /// Forces a replacement for this reason.
     pub force_replace: Option<Reason>,
-    /// During apply, the planned action. A replacement remains one after its old object has been destroyed.
+    /// During apply, the planned action. After the old object of a replacement is destroyed, the change looks like a
+    /// creation. The planned action shows that it is still a replacement.
     pub planned: Option<Action>,
 }
 
@@ -51,7 +53,7 @@ struct PriorObject<'a> {
     identity: Option<&'a Value>,
 }
 
-/// One plan request and its response. Only `arguments` has marks.
+/// One plan request and its response. Of the values, only `arguments` is marked.
 struct ProviderPlan {
     /// The same value as `config`, with all of its marks.
     arguments: Value,
@@ -75,7 +77,7 @@ impl Instance<'_, '_> {
         prior: Option<&DecodedObject>,
         overrides: ChangeOverrides,
     ) -> Result<PlannedInstance, Diags> {
-        let (original, mut diags) = self.validated_config(provider).await?;
+        let (evaluated_config, mut diags) = self.validated_config(provider).await?;
         let null = Value::null(self.engine.object_type(self.schema));
         let before = prior.map_or(&null, |prior| &prior.value).clone();
 
@@ -86,7 +88,9 @@ impl Instance<'_, '_> {
             private: updatable.map_or(&[][..], |prior| &prior.private),
             identity: updatable.and_then(|prior| prior.identity.as_ref()),
         };
-        let mut draft = self.request_plan(provider, base, &original, &mut diags).await?;
+        let mut draft = self
+            .request_plan(provider, base, &evaluated_config, &mut diags)
+            .await?;
         let replace_paths = self
             .verify(&mut draft)
             .map_err(|problems| self.invalid_plan(&problems))?;
@@ -117,21 +121,21 @@ impl Instance<'_, '_> {
             };
             // The warnings of this call would repeat those of the first.
             draft = self
-                .request_plan(provider, base, &original, &mut Diags::new())
+                .request_plan(provider, base, &evaluated_config, &mut Diags::new())
                 .await?;
         }
 
         if self.provider.provider.is_builtin() {
-            let input_mark = data_store::input_mark(&before, &original, &draft.state);
+            let input_mark = data_store::input_mark(&before, &evaluated_config, &draft.state);
             draft.marks.extend(input_mark);
         }
-        let configured = draft
+        let state_with_config_marks = draft
             .state
             .clone()
             .mark_paths(&earlier_marks)
             .mark_paths(&draft.marks);
-        let watched = needs_successor.then(|| configured.clone());
-        let after = mark_sensitive(&self.schema.block, configured);
+        let watched = needs_successor.then(|| state_with_config_marks.clone());
+        let after = mark_sensitive(&self.schema.block, state_with_config_marks);
 
         let action = if reason.is_some() {
             self.replacement()
@@ -162,7 +166,7 @@ impl Instance<'_, '_> {
         };
         Ok(PlannedInstance {
             change,
-            config: unmarked(&original),
+            config: unmarked(&evaluated_config),
             watched,
             diags,
         })
@@ -192,8 +196,8 @@ impl Instance<'_, '_> {
         let _permit = self.engine.permit().await;
         let response = provider.validate_resource(self.kind(), &unmarked(&config)).await;
         self.add_diags(&mut diags, response).inspect_err(|_| {
-            // A block that is not declared was generated for an import. Its rejection is not recorded, because that
-            // would discard the plan, which carries the generated text to the user.
+            // Recording a rejection can discard the partial plan. A block that is not declared was generated for an
+            // import, and the user receives its text only through that plan. Its rejection is therefore not recorded.
             let declared = self.engine.tree.resource(&self.address.resource.config());
             if declared.is_some() {
                 self.engine

@@ -23,7 +23,7 @@ const IMPERSONATION_URL: &str = "service_account_impersonation_url";
 
 #[derive(Default)]
 pub(super) struct Authorization {
-    /// Absent only for an emulator.
+    /// Absent only for a Cloud Storage emulator.
     pub(super) token: Option<String>,
     pub(super) quota_project: Option<String>,
 }
@@ -47,8 +47,8 @@ pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) 
         let scope = if account.is_some() {
             PLATFORM_SCOPE
         } else {
-            // The login's quota project is used only without impersonation, because an impersonated account may lack the
-            // permission to use it.
+            // The quota project in the credentials is used only without impersonation, because an impersonated account
+            // may lack the permission to use that project.
             quota_project = quota_project.or(optional(&document, "quota_project_id").map(str::to_owned));
             STORAGE_SCOPE
         };
@@ -84,7 +84,7 @@ pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) 
 struct Exchange<'a> {
     connection: &'a Connection,
     settings: &'a Settings<'a>,
-    /// The variable that supplied the credentials document.
+    /// The name of the environment variable that supplied the credentials document, if any.
     variable: Option<String>,
 }
 
@@ -109,7 +109,8 @@ impl Exchange<'_> {
         let oauth_url = format!("https://oauth2.{domain}/token");
         let oauth_url = optional(document, "token_uri").unwrap_or(&oauth_url);
         let (address, request) = match required(document, "type")? {
-            // A Google Cloud *universe* with a domain other than `googleapis.com` accepts the signed JWT itself as a token.
+            // A separate Google Cloud installation (a *universe*) has a domain other than `googleapis.com`. It accepts
+            // the signed JWT itself as a token, so no request is needed.
             "service_account" if domain != DEFAULT_DOMAIN => {
                 return assertion(document, scope, "sub", required(document, "client_email")?);
             }
@@ -175,8 +176,8 @@ impl Exchange<'_> {
         Ok(self.connection.form(&fields))
     }
 
-    /// Reads the external token from its file. Other sources need a metadata service, a program or a client
-    /// certificate.
+    /// Reads the external token from its file. Other kinds of `credential_source` are rejected, because they need a
+    /// metadata service, a program or a client certificate.
     fn subject_token(&self, source: &Value) -> Result<String> {
         let path = optional(source, "file").ok_or_else(|| {
             FetchError::invalid(
@@ -186,8 +187,8 @@ impl Exchange<'_> {
         })?;
 
         let environment = self.settings.environment;
-        // The variable that supplied the document selects where the file is looked up. If a provider configuration supplied
-        // the document, the file can be one of its own. Otherwise, fall back to the files of the Workspace.
+        // If a provider configuration supplied the document, the token can be in one of that configuration's files. The
+        // variable's name selects those files, so try it first. If that fails, look in the files of the Workspace.
         let text = read_required(environment, path, self.variable.as_deref())
             .or_else(|error| read_required(environment, path, None).map_err(|_| error))?;
 

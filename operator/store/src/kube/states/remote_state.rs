@@ -22,14 +22,14 @@ use crate::{
 
 /// Reads remote states from the `kubernetes` backend.
 pub enum SecretStates {
-    /// For the CLI: reads any namespace with the user's credentials. The backend's arguments select the cluster, or
-    /// else Terraform's variables such as `KUBE_CONFIG_PATH`, or else `KUBECONFIG`.
+    /// For the CLI: reads any namespace with the user's credentials. The backend's arguments select the cluster.
+    /// Without them, Terraform's variables such as `KUBE_CONFIG_PATH` select it, and finally `KUBECONFIG`.
     OfPerson,
     /// For a Workspace: reads only this namespace, with this client.
     OfNamespace(Client, String),
 }
 
-/// The largest remote state that a Workspace can read. All runs share the operator's memory.
+/// The largest remote state that a Workspace can read. It is limited because all runs share the operator's memory.
 const MAX_STATE_BYTES: u64 = 8 << 20;
 
 /// Terraform's own default.

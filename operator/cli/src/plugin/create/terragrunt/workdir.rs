@@ -1,8 +1,11 @@
 //! The directory in which Terragrunt runs Terraform: the module, and the files that Terragrunt adds to it.
 //!
-//! The conversion of a unit models this directory in memory, and the added files become `spec.source.extraFiles`. A
-//! file that cannot be printed, for example because it may contain a secret, is *withheld*. A *guard* then takes its
-//! place: a required variable without a value, which stops the Workspace from planning an incomplete configuration.
+//! A *unit* is a directory with a `terragrunt.hcl`. To convert a unit to a Workspace, the plugin models the working
+//! directory in memory, and the added files become `spec.source.extraFiles`.
+//!
+//! A file that cannot be included in the manifest, for example because it may contain a secret, is *withheld*. A
+//! *guard* then takes its place: a required variable without a value, which stops the Workspace from planning an
+//! incomplete configuration.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -107,8 +110,8 @@ impl Workdir {
         self.guards.insert(variable);
     }
 
-    /// Rewrites each absolute path into the checkout so that it is relative to the module. Returns `None` if the text has such
-    /// a path, but the module is in another repository.
+    /// Finds the absolute paths in `text` that point into the checkout, and makes them relative to the module. Returns
+    /// `None` if the text has such a path, but the module is in another repository.
     pub(super) fn relocate(&self, unit: &Unit, text: &str) -> Option<String> {
         let root = unit.checkout.repository.root.to_str()?;
         if unit.trace.has_literal_root {
@@ -119,7 +122,7 @@ impl Workdir {
         let mut relocated = String::new();
         let mut end = 0;
         for (start, _) in text.match_indices(root) {
-            // A short root such as `/app` also occurs in other text.
+            // A short root such as `/app` also occurs inside other paths and URLs, such as `/application`. Skip those.
             let before = &text[..start];
             let after = &text[start + root.len()..];
             if before.ends_with(is_name) || before.ends_with(":/") || after.starts_with(is_name) {
@@ -158,7 +161,8 @@ impl Workdir {
             match paths::read(&path).filter(|_| paths::is_public(checkout, &path)) {
                 _ if is_unused && !self.contains(file) => skipped.push(file),
                 Some(text) => self.add(file, text, notes),
-                // A private variable file is not withheld as a whole, because its variables are reported as missing inputs.
+                // A variable file such as `terraform.tfvars` needs no guard, because its variables are reported as
+                // missing inputs.
                 None if is_automatic(file) => {}
                 None => self.withhold(
                     file,

@@ -1,5 +1,5 @@
-//! The [holds](super) that a plan itself begins, because objects or files are missing for a reason that no user
-//! intended. `end` calls this module after each plan.
+//! The [holds](super) that begin when a plan finds objects or files unexpectedly missing. A *hold* makes a change need
+//! approval in every plan that contains it. The module `end` calls this one after each plan.
 //!
 //! - `ObjectsMissing`: objects are *lost*, which means that they may only seem to be missing because their provider
 //!   uses the wrong account. The plan would create them again, or drop them from the state.
@@ -12,12 +12,14 @@ use jiff::Timestamp;
 
 use super::begin;
 
-/// Removes the objects that are no longer missing from the `ObjectsMissing` holds. Only a plan that has refreshed every
-/// object shows that, in whichever mode. A *dropped* object has left the state, so no refresh can find it, and it stays
+/// Removes the objects that are no longer missing from the `ObjectsMissing` holds. This requires a plan, in any mode,
+/// that refreshed every object and deferred nothing.
+///
+/// A *dropped* object is a lost object that has since been removed from the state. No refresh can find it, so it stays
 /// held.
 ///
-/// There is no such step for `FilesLost`. That the file exists again proves nothing, because an apply can write it and
-/// then fail.
+/// There is no such step for `FilesLost`. An apply can write the file again and then fail, so the file's existence does
+/// not prove that the held deletions are intended.
 pub(super) fn narrow(status: &mut WorkspaceStatus, contents: &PlanContents) {
     if !contents.is_exhaustive {
         return;

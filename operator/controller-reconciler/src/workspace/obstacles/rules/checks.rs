@@ -1,12 +1,13 @@
 //! The obstacles that come from *checks*, the containers that examine a plan for the rules of PlanPolicies.
 //!
-//! - While a check has no result, the plan waits.
+//! - While a check has not finished, the plan waits.
 //! - An *inconclusive* check has ended without a result. It blocks the plan under a `Deny` rule, and needs approval
 //!   under a `RequireApproval` rule.
 //! - A check cannot see *masked* values. If it passes although changed values were masked, the plan needs approval,
 //!   unless the rule only warns or accepts masked values.
 //!
-//! A check that matched is among the matched rules, which the modules `denial` and `approval_rules` handle.
+//! If a check finds a violation, its rule counts as matched, like a rule without a check. The modules `denial` and
+//! `approval_rules` create the obstacles for matched rules.
 
 use ashlar_api::{CheckPhase, MaskedAttributes, Reason, Remover, escape_line};
 use ashlar_controller_model::reporting::message::join_truncated;
@@ -95,11 +96,11 @@ fn pending(checks: &[RequiredCheck]) -> Option<Obstacle> {
     })
 }
 
-/// The approval that a check needs if it is inconclusive under a `RequireApproval` rule, or passed with
-/// masked values.
+/// The obstacle that requires approval because of a check. The check is either inconclusive under a `RequireApproval`
+/// rule, or has passed with masked values.
 ///
-/// It always needs a PlanApproval, because the author who masks a value may also be able to set
-/// `approvedPlan`.
+/// Only a PlanApproval removes this obstacle. `approvedPlan` does not, because the author who masked a value may also
+/// be able to set that field.
 fn approval(check: &RequiredCheck) -> Option<Obstacle> {
     let name = &check.result.rule;
     let obstacle = match (check.result.phase, check.ruling()) {

@@ -1,6 +1,9 @@
 //! A destroy needs approval if there is evidence that a GitOps tool still wants the resources. A sync deletes a
 //! Workspace not only to remove it, but also to rename, move or recreate it. [`crate::cluster::gitops`] finds the
 //! evidence.
+//!
+//! In those cases, a *successor* Workspace is meant to continue managing the resources. A *handover* skips the destroy,
+//! and leaves the state for that successor.
 
 use ashlar_api::{PlanKind, Reason, Remover};
 
@@ -75,7 +78,8 @@ fn advise(observed: &Observation, evidence: &SuccessorEvidence, handover: &str) 
     )
 }
 
-/// The advice if the successor uses another state. `correction` has the fields that would select this one.
+/// The advice if the successor uses another state. `correction` has the spec fields with which the successor would use
+/// the deleted Workspace's state.
 fn advise_on_other_state(correction: Option<&str>, handover: &str) -> String {
     let last_step = match correction {
         Some(fields) => format!("create that Workspace again with {fields}"),

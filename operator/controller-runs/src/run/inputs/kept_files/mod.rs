@@ -1,8 +1,11 @@
 //! Keeps the files that an apply writes, so that a resource such as `local_file` finds them in later runs.
 //!
-//! They are stored as one encrypted entry, which belongs to the state and whose keys are derived from the state's name. A
-//! plan restores them, and stores them with the files that it writes itself. Its digest therefore covers them, and its
-//! apply receives exactly those files. Configuration and variables come only from the bundle.
+//! These *kept files* are stored as one encrypted entry that belongs to the state. The encryption keys are derived from
+//! the state's name.
+//!
+//! A plan run restores the kept files, and stores them in the plan with the files that the run itself writes. The
+//! plan's digest therefore covers them, and the apply receives exactly those files. Configuration and variables never
+//! come from kept files, only from the *bundle*: the files that were fetched from the source.
 //!
 //! `capture` selects the files after an apply, `paths` finds the paths that resources refer to, and `storage` loads and
 //! saves the entry.
@@ -37,11 +40,11 @@ use crate::run::context::session::RunSession;
 const NOT_KEPT: &str = "Some files that an apply wrote were not kept";
 /// The value of `Baseline::files` until an apply has stored its files.
 pub(in crate::run) const UNFINISHED: &str = "unfinished";
-/// The kept files may total the limit for the files of a plan, divided by this. Their limit is lower because they are also
-/// stored with the pending plan and the last applied ones.
+/// The size limit of the kept files is `plan_files_limit` divided by this. It is lower because the kept files are
+/// stored several times: also with the pending plan, and with the last applied plans.
 const LIMIT_DIVISOR: u64 = 4;
 
-/// How the files of a plan compare with those that earlier applies wrote.
+/// Whether a plan has received all the files that earlier applies wrote.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::run) enum Completeness {
     #[default]
@@ -58,7 +61,8 @@ pub(in crate::run) struct Restored {
     pub(in crate::run) files: Changes,
     pub(in crate::run) warnings: Vec<Diag>,
     pub(in crate::run) completeness: Completeness,
-    /// The paths by which resources name files that an apply wrote and `files` lacks.
+    /// The paths in resource attributes that refer to a missing file: one that an apply wrote, but that is not in
+    /// `files`.
     pub(in crate::run) unkept: BTreeSet<String>,
 }
 
@@ -113,9 +117,9 @@ pub(in crate::run) async fn restore(
             .push("Their stored copy is missing or outdated. The next apply replaces it.".to_owned());
     }
 
-    // Restore a file only if the source is known to have none at its path, or if the state still names it. The second
-    // case covers a resource that was removed from the configuration: the bundle no longer includes its path, but the
-    // resource still has to delete its file.
+    // Restore a file only if the source is known to have none at its path, or if an attribute in the state still refers
+    // to it. The second case covers a resource that was removed from the configuration. The bundle then no longer shows
+    // whether the source has a file at that path, but destroying the resource must still delete its file.
     let paths = SourcePaths::of(bundle);
     let named = OnceCell::new();
     let is_named = |name: &str| {
@@ -126,7 +130,8 @@ pub(in crate::run) async fn restore(
     kept.files
         .retain(|path| !paths.is_lock_file(path) && (paths.is_free(path) || paths.names(path).any(is_named)));
 
-    // A commit can add a file at a path where an apply has kept one. The source's file wins, so the other counts as unkept.
+    // A commit can add a file at a path where an apply has kept one. The source's file takes precedence, so the apply's
+    // file counts as not kept.
     let shadowed = kept
         .files
         .new_contents(source)
@@ -150,7 +155,7 @@ pub(in crate::run) async fn keep(
     redactor: &Redactor,
     outcome: &mut ApplyOutcome,
 ) {
-    // A run that could store no results may have lost its lock.
+    // A run that could store no results may have lost its lock, so it must not replace the kept files either.
     if outcome.kept == Persistence::Nowhere {
         return;
     }
@@ -178,7 +183,8 @@ pub(in crate::run) async fn keep(
     }
 
     outcome.diags.extend(warnings(&kept));
-    // Each is attempted even if the other fails, so that the next plan notices either failure.
+    // Write both the fingerprint and the files, even if one write fails. The two then disagree, so the next plan
+    // notices the failure.
     let recorded = record(store, fingerprint(session, &kept.files)).await;
     if let Err(diags) = storage::save(session, &kept).await.and(recorded) {
         let error = format_errors(&diags);

@@ -1,4 +1,5 @@
-//! Masks the `configuration` and `variables` of a JSON plan, which have no marks.
+//! Masks the `configuration` and `variables` of the JSON plan that checks examine. Unlike the changes, these two
+//! sections do not flag their sensitive values.
 //!
 //! A constant is masked if its argument or variable is secret, or if it contains a known secret. A variable or
 //! local value also counts as secret if it is the only input of a secret expression.
@@ -26,11 +27,12 @@ use crate::run::plan::masking::json::{elements, hide};
 /// The endings of variable names that denote a credential, even if the variable is not declared sensitive.
 const CREDENTIAL_NAMES: [&str; 6] = ["apikey", "password", "privatekey", "secret", "secretkey", "token"];
 
-/// Masks the document. Returns a name such as `module.a.source` for each module with changes whose source is masked,
-/// because a check cannot examine that source.
+/// Masks the document, and returns the names of the masked values that a check may have needed.
 ///
-/// Masked constants are not returned: any function call hides a constant too, and the changes have the evaluated
-/// value.
+/// Those values are module sources, such as `module.a.source`. A masked source is listed if its module has changes.
+///
+/// Masked constants are not listed. A check cannot rely on constants anyway, because the JSON omits any constant inside
+/// a function call. The check finds the evaluated value in the changes.
 pub(super) fn mask(
     document: &mut Json,
     plan: &Plan,
@@ -79,6 +81,7 @@ struct Masker<'a> {
     keys: &'a mut InstanceKeys,
     /// Names such as `var.password` that are secret without being declared sensitive.
     secret_names: BTreeSet<(Module, String)>,
+    /// The modules whose `source` was masked because it contains a known secret.
     hidden_sources: Vec<Module>,
 }
 
@@ -175,7 +178,8 @@ impl Masker<'_> {
         self.keys.mask_members(json, self.secrets);
     }
 
-    /// Masks a provider or provisioner. Their schemas often do not mark credentials.
+    /// Masks the arguments of a provider or provisioner. Their schemas often do not mark credentials, so this also
+    /// masks every constant that may be a credential.
     fn settings(&mut self, path: &Module, json: &mut Json, block: Option<&Block>) {
         for Argument {
             names,
@@ -284,7 +288,8 @@ struct Argument<'a> {
     expression: &'a mut Json,
 }
 
-/// The arguments of a block at any depth. Without a schema, they are removed from `json`.
+/// The arguments of a block at any depth. Without a schema, the secret arguments cannot be identified, so all arguments
+/// are removed from `json`.
 fn arguments<'a>(json: Option<&'a mut Json>, block: Option<&'a Block>) -> Vec<Argument<'a>> {
     let mut found = Vec::new();
     let Some(Json::Object(members)) = json else {

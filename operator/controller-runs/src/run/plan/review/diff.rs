@@ -28,7 +28,7 @@ use crate::run::plan::{
 enum Audience {
     /// The plan is published in a Plan object.
     Reviewers,
-    /// The plan does not leave the run.
+    /// The rules of PlanPolicies evaluate the plan, which does not leave the run.
     Rules,
 }
 
@@ -56,7 +56,8 @@ pub(crate) fn render(
     }
 }
 
-/// The plan for rules. Only marked values are masked: masking copies of secrets would make rules inconclusive.
+/// The JSON plan that the rules of PlanPolicies evaluate. Only values that are marked sensitive are masked. Unmarked
+/// copies of secrets remain, because a rule that needs a masked value is inconclusive.
 ///
 /// `plan` is unchanged afterwards.
 pub(crate) fn for_rules(plan: &mut Plan, schemas: &Schemas, causes: &BTreeMap<String, ChangeCause>) -> Json {
@@ -85,8 +86,9 @@ fn document(
     json
 }
 
-/// Adds a `resource_drift` entry for each missing object that Terraform's JSON omits: those of a destroy, and deposed ones.
-/// Reviewers and rules must see them, because the apply still drops them from the state.
+/// Adds a `resource_drift` entry for each object that the refresh found missing, but that the JSON does not list.
+/// Terraform's format omits such objects in a destroy plan, and if they are deposed. Reviewers and rules must see them,
+/// because the apply still drops them from the state.
 fn add_dropped_objects(json: &mut Json, plan: &Plan, audience: Audience) {
     let listed = listed_missing_objects(json);
     let moves = moves::of_plan(plan);
@@ -151,7 +153,8 @@ fn add_causes(plan: &mut Json, causes: &BTreeMap<String, ChangeCause>) {
     }
 }
 
-/// The section about the causes of the changes, which follows Terraform's text. It lists addresses only if the causes differ.
+/// The section about the causes of the changes, which is appended to the plan's text. It lists addresses only if there
+/// is more than one cause.
 fn describe_causes(causes: &BTreeMap<String, ChangeCause>, mode: Mode) -> String {
     let mut by_cause = BTreeMap::<_, Vec<_>>::new();
     for (address, cause) in causes {
