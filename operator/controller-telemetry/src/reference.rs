@@ -24,6 +24,8 @@ Provider metrics are absent if process reuse is disabled, and do not include Job
 /// Labels whose values the page does not list.
 const OPEN_LABELS: [&str; 5] = ["namespace", "name", "type", "status", "version"];
 
+/// The Prometheus text of all metrics. A metric with labels appears only once it has a sample, so this adds example
+/// samples.
 fn exposition() -> String {
     let metrics = Metrics::default();
     for lane in ["fetch", "replicate", "plan", "apply"] {
@@ -43,6 +45,7 @@ fn exposition() -> String {
     metrics.encode().unwrap() + &PoolMetrics::default().exposition()
 }
 
+/// Lists the labels and their values for the page. `samples` has the sample lines of one metric.
 fn describe_labels(samples: &str) -> String {
     let sets = samples
         .lines()
@@ -54,6 +57,7 @@ fn describe_labels(samples: &str) -> String {
     {
         labels.entry(label).or_default().insert(value.replace('"', "`"));
     }
+    // `le` only names the buckets of a histogram.
     labels.remove("le");
     let described = labels
         .into_iter()

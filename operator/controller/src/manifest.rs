@@ -113,9 +113,11 @@ impl Preview {
         self.version_check
     }
 
-    /// Parses the variable values for the root module in `root`, including its automatic and listed variable files.
+    /// Parses the variable values for the root module in the local directory `root`. They include the values in its
+    /// automatically loaded files and in `spec.variableFiles`.
     ///
-    /// Listed files are found only if `root` ends with `spec.source.path`, so do not resolve its symbolic links.
+    /// The top of the source is found by removing `spec.source.path` from the end of `root`, and is needed to locate
+    /// `spec.variableFiles`. The caller must therefore not resolve symbolic links in `root`.
     pub fn variables(&self, root: &Path) -> Result<BTreeMap<Arc<str>, Input>, Diags> {
         let unreadable = |error: std::io::Error| {
             Diag::error(
@@ -134,14 +136,14 @@ impl Preview {
         variables::parse(&files, self.options.dialect, &self.inputs.variables, tfvars)
     }
 
-    /// Adds to each error about a missing variable the names of the variable files that the Workspace does not use.
-    /// `root` is as for [`Self::variables`].
+    /// Extends each error about a missing variable with a hint, which names the variable files that exist but that the
+    /// Workspace does not use. `root` is as for [`Self::variables`].
     pub fn suggest_variable_files(&self, root: &Path, diags: &mut Diags) {
         let paths = || variable_files::find(self.source_directory(root), &self.root);
         variable_files::suggest(diags, &self.root, &self.variable_files, paths);
     }
 
-    /// Removes the components of `spec.source.path` from the end of `root`.
+    /// The top directory of the source: `root` without the components of `spec.source.path` at its end.
     fn source_directory<'a>(&self, root: &'a Path) -> &'a Path {
         let depth = self.root.split('/').filter(|name| *name != ".").count();
         let top = root
@@ -151,7 +153,8 @@ impl Preview {
         top.unwrap_or(Path::new("."))
     }
 
-    /// Masks the copies of secrets, as in a published diff. `engine` is the redactor of the plan's run.
+    /// Masks the values in the plan that contain a secret but are not marked as sensitive, as the controller does for a
+    /// published diff. `engine` is the redactor of the run that created the plan.
     ///
     /// Afterwards, the plan is suitable only for display.
     pub fn mask(&self, plan: &mut Plan, engine: ashlar_provider::Redactor) {

@@ -55,8 +55,9 @@ impl Builtin {
     pub fn result_type(&self) -> Type {
         let params: Vec<&Param> = self.params.iter().chain(&self.variadic).collect();
 
-        // The argument for an `any` parameter is then dynamic. As in Terraform, a dynamic argument makes the result
-        // dynamic too, unless the parameter accepts it. The evaluator does not apply this rule to special forms.
+        // Only the declared types are known, so the argument of an `any` parameter is dynamic. As in Terraform, a
+        // dynamic argument makes the result dynamic too, unless the parameter has the `dynamic` flag. The evaluator
+        // does not apply this rule to special forms (`Code::Form`).
         let rejects_dynamic_argument = params.iter().any(|param| param.ty == Ty::Any && !param.dynamic);
         if rejects_dynamic_argument && matches!(self.code, Code::Run(_)) {
             return Type::Dynamic;
@@ -83,8 +84,8 @@ impl Builtin {
 
 /// The default fields for a table entry: a pure function of both dialects, whose result is never null.
 ///
-/// An entry must set `name` and `doc`. It must also set `code`, unless it is a special form: the default is
-/// [`Code::Form`] only because that variant needs no implementation.
+/// An entry must set `name` and `doc`. It must also set `code`, unless it is a special form, which the evaluator
+/// implements. The default is [`Code::Form`] only because that variant needs no implementation.
 pub(crate) const PURE: Builtin = Builtin {
     name: "",
     doc: "",

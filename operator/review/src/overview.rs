@@ -1,5 +1,9 @@
 //! Prints the groups of a long plan on about one screen.
 //!
+//! A *group* has the equal or similar changes of one resource block, and is printed as one *row* of a few lines. An
+//! *outlier* is a small group whose block also has a much larger group. The rows are divided into *sections*:
+//! destructions, other changes and drift.
+//!
 //! Scripts search the full diff for its headings and its `Plan:` line, so the overview repeats neither.
 
 use ashlar_api::{ChangeCause, escape_line};
@@ -11,6 +15,7 @@ use crate::{
     grouping::SHORT_LIST,
 };
 
+/// The maximum number of diff lines that show how an outlier differs from the larger group.
 const MAX_UNUSUAL_LINES: usize = 5;
 const MAX_LINE_BYTES: usize = 300;
 
@@ -37,7 +42,7 @@ impl ChangeList {
         let section = groups[0].action.section();
         let mut lines = vec![format!("{} ({}):", section.title(), count(groups))];
 
-        // A single remaining group is printed instead of counted.
+        // The groups after the limit are summarized in one line. If only one group is left, it is printed instead.
         let limit = lines.len() + max_lines(section);
         let mut rest = groups;
         while let [group, others @ ..] = rest
@@ -99,6 +104,8 @@ impl ChangeList {
             add(&detail);
         }
 
+        // Show how an outlier's attributes differ. A text that starts with `#` is a heading of the diff, not an
+        // attribute.
         let unusual = group.unusual.iter().filter(|text| !text.starts_with('#'));
         let mut changed = unusual.flat_map(|text| text.lines());
         for line in changed.by_ref().take(MAX_UNUSUAL_LINES) {

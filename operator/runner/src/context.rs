@@ -3,8 +3,9 @@
 //! A command creates a [`RunContext`] and calls the steps that it needs, in the order in which they appear here. A step
 //! that returns `None` has added its errors to [`RunContext::diags`].
 //!
-//! The order matters. Loading evaluates `required_providers`, so only a loaded tree can select providers, and secrets
-//! must be registered before a provider can quote them.
+//! The order matters. Providers can be selected only after the module tree is loaded, because loading evaluates
+//! `required_providers`. Secrets must be registered before providers are opened, because a provider's output can quote
+//! them.
 
 use std::{collections::BTreeMap, ffi::OsString, mem, path::Path, sync::Arc, time::Duration};
 
@@ -50,8 +51,8 @@ pub(crate) struct RunContext<'a> {
     /// Additional environment variables for providers, provisioners and remote state backends.
     pub(crate) env: Vec<(OsString, OsString)>,
     pub(crate) extensions: Extensions<'a>,
-    /// Determines how much the run shares with other runs. Only a plan changes it from the default, so an apply never uses a
-    /// shared process.
+    /// Determines whether the run shares validation results or provider processes with other runs. Only a plan changes
+    /// the default, so an apply never uses a process at the same time as another run.
     pub(crate) purpose: Purpose,
     redaction: Redaction,
     pub(crate) sources: &'a mut Sources,
@@ -72,7 +73,8 @@ pub(crate) enum LockFileUse {
 /// The providers of a run. Their processes start on demand, and run until [`RunProviders::close`].
 pub(crate) struct RunProviders {
     pub(crate) plugins: Arc<Plugins>,
-    /// The providers that the engine calls: `plugins`, wrapped in [`ConfirmingProviders`] except in a shared check.
+    /// The providers that the engine calls. Usually this is `plugins` wrapped in [`ConfirmingProviders`], which repeats
+    /// a call with a new process if a reused process reports an error. `open_providers` explains the exception.
     pub(crate) for_engine: Arc<dyn Providers>,
     pub(crate) functions: Arc<ProviderFunctions>,
     /// The version and digest of each provider, as a plan records them.
@@ -201,7 +203,8 @@ impl<'a> RunContext<'a> {
         };
         let selected = self.diags.take(selected)?;
 
-        // A confined run must not write to its directory, in which a provider could have placed links.
+        // Only a local run writes the lock file. A Workspace's run must not write to its directory, in which a provider
+        // could have placed links.
         if usage != LockFileUse::Read && matches!(self.mode, RunMode::Local) {
             let updated = selected.locks.clone().with_unused(&existing);
             if updated != existing {
@@ -224,8 +227,10 @@ impl<'a> RunContext<'a> {
         }
     }
 
-    /// Makes the providers and their functions available. `planned` has the function results of the plan that is being
-    /// applied, if any. A call that is recorded there must return the same result again.
+    /// Makes the providers and their functions available.
+    ///
+    /// In an apply, `planned` has the results of provider functions that the plan recorded. Each recorded call must
+    /// return the same result again.
     pub(crate) fn open_providers(
         &mut self,
         mut selected: SelectedProviders,
@@ -237,8 +242,8 @@ impl<'a> RunContext<'a> {
         let functions = ProviderFunctions::new(plugins.clone(), planned);
         self.files.functions = Some(functions.clone());
 
-        // A shared check does not confirm the errors of reused processes. Unless it finds no changes, the whole check is
-        // repeated with processes of its own.
+        // A *shared check* is a drift check that shares its provider processes with other Workspaces. It does not need
+        // to repeat single calls: unless it finds no changes, the whole check is repeated with processes of its own.
         let for_engine: Arc<dyn Providers> = match self.purpose {
             Purpose::SharedCheck { .. } => plugins.clone(),
             _ => Arc::new(ConfirmingProviders {
@@ -268,7 +273,8 @@ impl<'a> RunContext<'a> {
             secrets: secrets.clone(),
         };
 
-        // `files` is cloned before it refers to the providers, to avoid a reference cycle.
+        // The providers own this clone of `files`. It is taken before `files.functions` refers to the providers, to
+        // avoid a reference cycle.
         let backends = Backends::new(settings, self.files.clone(), &self.env);
         let states = Arc::new(RemoteStates::new(
             backends,

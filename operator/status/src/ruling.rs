@@ -1,4 +1,7 @@
 //! What the result of a PlanPolicy rule or of its check means for a plan, as the reconciler's gate decides it.
+//!
+//! A rule has a CEL *expression*, and can have a *check*: a container that examines the plan. A result is
+//! *inconclusive* if the expression or the check could not decide whether the rule matches.
 
 use ashlar_api::{CheckPhase, CheckResult, RuleEffect, RuleResult};
 
@@ -8,14 +11,16 @@ const STALLED_ATTEMPTS: i32 = 3;
 /// What one result, or the strictest of several, means for a plan. The variants are ordered from lenient to strict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Ruling {
-    /// The result does not stop the plan. A check that passed without seeing masked values may still need an approval. That
-    /// depends on the rule's settings, so only an obstacle reports it.
+    /// The result does not stop the plan.
+    ///
+    /// If a check passed but could not see some masked values, the plan may still need approval. That depends on the
+    /// rule's settings, which the result lacks, so only the gate's obstacles report it.
     Allowed,
     /// The plan needs approval.
     NeedsApproval,
     /// A check is queued or in its first attempt. The plan waits for it, whatever the rule's effect.
     Pending,
-    /// The check of a `Deny` rule ended without a result. It blocks the plan until a retry has one.
+    /// The check of a `Deny` rule was inconclusive. The plan is blocked until a retry has a result.
     Inconclusive,
     /// No approval permits the plan.
     Denied,
@@ -60,7 +65,8 @@ pub fn is_check_stalled(result: &CheckResult) -> bool {
     result.phase == CheckPhase::Inconclusive && is_hopeless
 }
 
-/// Whether an inconclusive check is tried again. It has no `retry_at` during the retry.
+/// Whether an inconclusive check is tried again. A check that cannot run at all, because checks are disabled, has
+/// neither attempts nor a `retry_at`. `retry_at` alone is not enough, because it is absent while a retry runs.
 pub fn is_check_retried(result: &CheckResult) -> bool {
     result.attempts > 0 || result.retry_at.is_some()
 }

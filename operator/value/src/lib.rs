@@ -3,7 +3,7 @@
 //! A [`Value`] has a [`Type`] and is known, null or unknown. An unknown value can carry a [`Refinement`], such as a
 //! string prefix. Any part of a value can carry [`Marks`], such as sensitive or ephemeral.
 //!
-//! Imports point downward in this list of modules.
+//! A module imports only modules below it in this list.
 //!
 //! - [`msgpack`] encodes values for providers, and [`json`] encodes them for the state.
 //! - `decode` has the decoding rules of both formats, and `decode_budget` limits their memory use.
@@ -19,7 +19,8 @@
 //!
 //! - Values are immutable and share their contents, so cloning is cheap.
 //! - `Debug` and [`describe`] never show sensitive or ephemeral content.
-//! - A large collection computes its type, and its index for `contains` and `index`, only once.
+//! - A large collection computes its type only once, and also the lookup table for the functions `contains` and
+//!   `index`.
 //! - Decoders limit depth and memory, do not panic on malformed input, and are fuzzed.
 //! - The crate performs no I/O.
 

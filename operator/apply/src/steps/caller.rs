@@ -19,8 +19,9 @@ use super::{
 use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
-    /// Evaluates an action's configuration. In it, the symbol `caller` is the planned object if the action runs before
-    /// the change, and otherwise the stored object.
+    /// Evaluates an action's configuration. Returns `None` if the action instance does not exist.
+    ///
+    /// The symbol `caller` is the planned object if the action runs before the change, and otherwise the stored object.
     pub(super) async fn config_for_caller(
         &self,
         module: &ModuleValues<'_>,
@@ -48,7 +49,8 @@ impl ApplyContext<'_> {
             return Ok(config);
         }
 
-        // The dependencies of the instance are applied by now, so planning it again gives its final arguments.
+        // The configuration uses a value that was unknown in the plan. The caller's dependencies are applied by now, so
+        // planning the caller again gives its final arguments.
         let prior = self.updated_object(change);
         let provider = self.engine.provider(&change.provider)?;
         let planned = replan(&instance, &*provider, change, prior.as_ref()).await?;
@@ -64,7 +66,7 @@ impl ApplyContext<'_> {
         Err(Diag::error("Action configuration unknown during apply", detail).into())
     }
 
-    /// Marks the object that this apply has created for replacement.
+    /// Taints an object that this apply has created, so that the next plan replaces it.
     pub(super) async fn taint(&self, address: &ResourceInstance) -> Result<(), Diags> {
         let mut object = self
             .state_writer

@@ -41,8 +41,11 @@ async fn next_signal() -> bool {
     }
 }
 
-/// Lets the command release its lock after an interrupt, which sets the returned flag. A second interrupt exits immediately: a
-/// save is atomic, and the lock expires.
+/// Makes the first interrupt set the returned flag instead of ending the process, so that the command can release its
+/// lock.
+///
+/// A second interrupt exits immediately. That is safe, because saving the state is atomic and the lock expires by
+/// itself.
 pub(crate) fn defer_interrupt(printer: Printer) -> StopFlag {
     let stop = StopFlag::new();
     let flag = stop.clone();

@@ -136,12 +136,15 @@ pub struct ResolvedVariables {
     pub given: BTreeMap<Arc<str>, Value>,
     /// The source ranges of the values that come from files.
     pub places: BTreeMap<Arc<str>, Span>,
-    /// The errors for supplied values that their variables reject. Objects that depend on them cannot be planned.
+    /// The errors for invalid values, such as one of the wrong type, by variable. Objects that depend on such a
+    /// variable cannot be planned.
     pub refused: BTreeMap<Arc<str>, Diags>,
 }
 
-/// Resolves all root variables. The values must not be used if there are errors. `validation` blocks run later, during
-/// planning, because they can refer to other objects.
+/// Resolves all root variables. The values must not be used if the returned diagnostics have errors. The errors for
+/// invalid values are returned separately, in `ResolvedVariables::refused`.
+///
+/// `validation` blocks run later, during planning, because they can refer to other objects.
 pub fn resolve_variables(
     module: &Module,
     inputs: &BTreeMap<Arc<str>, Input>,
@@ -199,13 +202,13 @@ pub fn resolve_variables(
     (resolved, diags)
 }
 
-/// Reports the inputs for which the module declares no variable. The number of warnings is limited, but that of errors
-/// is not.
+/// Reports the inputs for which the module declares no variable. All errors are reported, but the warnings after the
+/// first `MAX_UNDECLARED_WARNINGS` are only counted.
 fn check_undeclared(module: &Module, inputs: &BTreeMap<Arc<str>, Input>) -> Diags {
-    let unknown = inputs
+    let undeclared = inputs
         .iter()
         .filter(|(name, _)| !module.variables.contains_key(*name));
-    let mut diags: Vec<Diag> = unknown
+    let mut diags: Vec<Diag> = undeclared
         .filter_map(|(name, input)| input.origin.check_undeclared(name))
         .collect();
 

@@ -16,7 +16,7 @@ pub fn api_int(number: impl TryInto<i64>) -> i64 {
     number.try_into().unwrap_or(i64::MAX)
 }
 
-/// The first changes whose outcome is unknown.
+/// The changes whose outcome is unknown, up to `MAX_UNCERTAIN_CHANGES`.
 pub fn uncertain_changes(stored: &Recovered) -> Vec<UncertainChange> {
     stored
         .uncertain
@@ -35,6 +35,9 @@ pub fn entry_count(stored: &Recovered) -> usize {
 }
 
 /// Whether there is no state, or only the empty placeholder that `terraform init` writes.
+///
+/// A state that an apply has emptied is not absent. Unlike the placeholder, it records in `begun` that an apply has
+/// started.
 pub fn is_absent(stored: &Recovered) -> bool {
     entry_count(stored) == 0 && (stored.state.lineage.is_empty() || stored.begun.is_none())
 }
@@ -74,7 +77,8 @@ pub fn state_status(slot: &Slot, stored: &Recovered) -> Option<StateStatus> {
     })
 }
 
-/// The addresses of the managed instances that fit into the status, and the number of the others, if there are any.
+/// The addresses of the managed instances that fit into the status, and the number of omitted addresses. The number is
+/// `None` if all fit.
 pub fn managed_addresses(stored: &Recovered) -> (Vec<String>, Option<i64>) {
     let mut managed = ashlar_state::instances(&stored.state)
         .filter(|address| address.resource.resource.mode == ashlar_addr::Mode::Managed);
@@ -91,8 +95,8 @@ pub fn managed_addresses(stored: &Recovered) -> (Vec<String>, Option<i64>) {
     (addresses, None)
 }
 
-/// The lineage, serial and resource count, without the cost of encoding the state. Changes that are only in the journal
-/// count as the next serial.
+/// The lineage, serial and resource count, without the cost of encoding the state. If the journal has unsaved changes,
+/// the serial is the one that the state gets when they are saved.
 pub fn state_identity(stored: &Recovered) -> StateStatus {
     StateStatus {
         lineage: stored.state.lineage.clone(),

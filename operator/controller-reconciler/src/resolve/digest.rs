@@ -1,8 +1,10 @@
 //! The input digest, which covers everything in a spec that can change a plan.
 //!
-//! The encoding is a stored format: changing it invalidates pending plans. Optional settings contribute nothing at their
-//! defaults, so that adding one leaves existing digests unchanged. A label that starts with a null byte cannot be the name of a
-//! variable or a file.
+//! The digest hashes a list of *parts*, each of which is a label and a value. Variables and files use their names as
+//! labels. Some fixed labels start with a null byte, so that they cannot equal such a name.
+//!
+//! The encoding is a stored format: changing it invalidates pending plans. An optional setting adds no part while it
+//! has its default, so that introducing a setting leaves existing digests unchanged.
 
 use ashlar_api::{Dialect, PlanSettings, RequiredVersion, WorkspaceSpec};
 use ashlar_controller_model::{
@@ -78,7 +80,8 @@ fn digest(
         (b"plan", settings.as_bytes()),
     ];
 
-    // The sidecars that the operator offers are not an input: a plan pins the providers that created it.
+    // Only the sidecars that the spec requests are an input. The sidecars that the operator offers need not be one,
+    // because a plan already records the exact providers that created it.
     let sidecars = requested(spec).ok().flatten();
     let sidecars: Option<Vec<String>> =
         sidecars.map(|providers| providers.iter().map(ToString::to_string).collect());

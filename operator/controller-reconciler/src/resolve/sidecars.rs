@@ -1,6 +1,8 @@
 //! Selects the provider sidecars of a Workspace.
 //!
-//! A Workspace names providers, never network addresses, so it can reach only the sidecars offered to its namespace.
+//! A *sidecar* is a provider that is already running in a container of its own. The administrator configures its
+//! network address and the namespaces to which it is offered. A Workspace names only providers, never network
+//! addresses, so it can reach only the sidecars offered to its namespace.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,7 +38,8 @@ InputError::Invalid(format!(
 })
 }
 
-/// The addresses of the providers that the Workspace reaches as sidecars.
+/// The source addresses of the providers that the Workspace uses as sidecars. If `spec.providers.sidecars` is not set,
+/// the Workspace uses every sidecar that is offered to its namespace.
 pub(super) fn select(
     sidecars: &Sidecars,
     namespace: &str,

@@ -9,8 +9,9 @@ use std::{collections::BTreeMap, time::Duration};
 use ashlar_clock::Instant;
 use parking_lot::Mutex;
 
-/// The writes whose events need no reconcile, by the Workspace's namespace and name. An entry exists from the start of
-/// a reconcile until another one is requested.
+/// The status writes whose watch events need no reconcile, by the Workspace's namespace and name.
+///
+/// A Workspace's entry is created when a reconcile starts, and removed when the next reconcile is requested.
 #[derive(Default)]
 pub struct OwnWrites(Mutex<BTreeMap<(String, String), Entry>>);
 
@@ -18,7 +19,7 @@ pub struct OwnWrites(Mutex<BTreeMap<(String, String), Entry>>);
 struct Entry {
     /// The resource version after the write.
     version: Option<String>,
-    /// When the next reconcile is due. It is set only if this one has succeeded.
+    /// When the next reconcile is due. It is set only if the reconcile that created the entry has succeeded.
     due: Option<Instant>,
 }
 
@@ -52,8 +53,10 @@ impl OwnWrites {
         }
     }
 
-    /// Returns the delay until the next reconcile, if only the write of this resource version has happened
-    /// since the last one.
+    /// Removes the Workspace's entry, and decides whether the reconcile for `version` can be skipped.
+    ///
+    /// It can be skipped if `version` is that of the recorded write and the next reconcile is not due yet. The result
+    /// is then the delay until that next reconcile.
     pub(super) fn take(&self, namespace: &str, name: &str, version: Option<&str>) -> Option<Duration> {
         let entry = self.0.lock().remove(&key(namespace, name))?;
         let delay = entry.due?.checked_duration_since(Instant::now())?;

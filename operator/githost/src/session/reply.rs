@@ -15,6 +15,7 @@ use crate::{
 
 /// A response with any status except a rate limit.
 pub(crate) struct Reply<'a> {
+    /// The operation that the request attempted, which error messages describe.
     action: &'a Action,
     pub(super) response: Arc<ApiResponse>,
     /// The request's token, which is removed from error messages. Gitea repeats a rejected token in its message.

@@ -1,7 +1,7 @@
 //! Compares objects that a provider may have normalized.
 //!
-//! After a write, the legacy SDK returns null for unset attributes. The next read turns them into empty or zero values,
-//! although the remote object has not changed.
+//! After a create or update, a provider built with Terraform's legacy plugin SDK returns null for unset attributes. The
+//! next read turns those nulls into empty or zero values, although the remote object has not changed.
 
 use std::collections::HashSet;
 
@@ -15,10 +15,12 @@ use crate::{
 };
 
 impl Plan {
-    /// Whether both plans found the same objects of this mode.
+    /// Whether the refreshed states of both plans have the same managed resources, or the same data sources, as `mode`
+    /// selects.
     ///
-    /// In a managed object that neither plan changes or uses, null equals an empty or zero value: a plan with a
-    /// minimal refresh may not have read that object.
+    /// A *minimal refresh* does not read a managed object that the plan neither changes nor uses. One plan may then
+    /// have the stored nulls of that object, and the other the empty values from a read. If neither plan changes or
+    /// uses an object, null therefore equals an empty or zero value in that object.
     pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
         let has_mode = |address: &ResourceInstance| address.resource.resource.mode == mode;
         let count = |state: &State| state.objects().filter(|(address, ..)| has_mode(address)).count();

@@ -6,10 +6,13 @@ use ashlar_value::{Path, Value, ops};
 
 use super::Problem;
 
-/// Returns the `required` paths whose value may have changed, which includes all write-only ones. Empty for a create.
+/// Returns the paths that force a replacement. The result is empty for a create.
+///
+/// `required` has the provider's `requires_replace` paths. Such a path forces a replacement if its value may have
+/// changed. A write-only value is never stored, so it always counts as changed.
 ///
 /// # Errors
-/// The paths that exist in neither object.
+/// One problem for each path in `required` that exists in neither `prior` nor `planned`.
 pub fn required_replaces(
     prior: &Value,
     planned: &Value,
@@ -43,7 +46,7 @@ pub fn required_replaces(
     let is_stable = |path: &Path| match &*values_at(path) {
         _ if write_only.contains(path) => false,
         [old, new] => ops::equal(old, new).as_bool() == Some(true),
-        // An absent value is equivalent to null.
+        // The path exists in only one object. An absent value is equivalent to null.
         present => present.iter().all(Value::is_null),
     };
     let distinct = required

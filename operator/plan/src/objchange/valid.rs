@@ -1,7 +1,8 @@
 //! Checks a provider's plan against the configuration.
 //!
 //! The configuration fixes the structure and all configured values. A provider may fill in computed attributes and
-//! may keep a prior value that it considers equivalent. Values arrive unmarked, so messages never include them.
+//! may keep a prior value that it considers equivalent. The values have no marks here, so any of them may be sensitive,
+//! and messages never include them.
 //! Behavior reference: Terraform `objchange/plan_valid.go`.
 
 use ashlar_value::{
@@ -18,7 +19,8 @@ use super::{
 
 /// Returns the contract violations in `planned`. `config` is the value sent to the provider, after `ignore_changes`.
 pub fn assert_plan_valid(schema: &Block, prior: &Value, config: &Value, planned: &Value) -> Vec<Problem> {
-    // Only nested blocks must be known. An unknown root is checked field by field.
+    // A nested block must not be unknown, but the root object may be. An unknown root is checked as an object whose
+    // fields are all unknown.
     let root = SchemaNode::Block(schema);
     let planned = if planned.is_known() {
         planned.clone()
@@ -33,6 +35,8 @@ pub fn assert_plan_valid(schema: &Block, prior: &Value, config: &Value, planned:
     pair.problems(rule)
 }
 
+/// Judges the values at one node of the schema. `pair.expected` is the configured value, and `pair.returned` is the
+/// planned one.
 fn rule(pair: &ValuePair<'_>) -> PairDecision {
     match pair.node {
         SchemaNode::Attribute(attribute) if is_permitted(attribute, pair) => PairDecision::Accept,
@@ -55,6 +59,7 @@ fn is_permitted(attribute: &Attribute, pair: &ValuePair<'_>) -> bool {
     let provider_decides = if attribute.write_only {
         pair.returned.is_null()
     } else {
+        // The provider chooses a computed value, unless the configuration sets it.
         attribute.computed && !(attribute.optional && configured)
     };
     let retained = || configured && !pair.prior.is_null() && equivalent(&pair.returned, &pair.prior);

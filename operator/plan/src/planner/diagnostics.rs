@@ -25,8 +25,11 @@ const NEVER_DEDUPLICATED: [DiagKind; 16] = [
     DiagKind::UnknownProviderFunction,
 ];
 
-/// Sorts diagnostics and removes the duplicates that multiple instances produce. A diagnostic from `validation` is
-/// retained as often as it occurs there, which is once for each call of its module.
+/// Sorts diagnostics and removes the duplicates that the instances of one block produce.
+///
+/// `validation` has the diagnostics from validating the configuration before the plan. Validation reports a diagnostic
+/// once for each `module` block that calls the affected module, and those repetitions are retained.
+///
 /// Behavior reference: Terraform `internal/backend/local/backend_plan.go`, `backend_local.go`, `internal/tfdiags`.
 pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
     let key = |diag: &Diag| {
@@ -57,7 +60,7 @@ pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
         .collect()
 }
 
-/// Sorts diagnostics by severity and source position, because concurrent visits finish in any order.
+/// Sorts diagnostics by severity and source position. Blocks are planned concurrently, so the original order varies.
 pub fn in_source_order(diags: Diags) -> Diags {
     let mut diags: Vec<_> = diags.into_iter().collect();
     let key = |diag: &Diag| (diag.severity, diag.subject.is_none(), diag.subject);

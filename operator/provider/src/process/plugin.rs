@@ -1,7 +1,11 @@
 //! Starts a plugin process, reads its handshake and output, and detects its exit.
 //!
-//! Dropping a [`Process`] kills the plugin: with all of its descendants if it is sandboxed, and otherwise with its
-//! process group. The background processes of a CLI plugin that exits normally survive, as in Terraform.
+//! Dropping a [`Process`] kills the plugin. A sandboxed plugin is killed with all of its descendants, and any other
+//! plugin with its process group. In the CLI, the background processes of a plugin survive if the plugin exits
+//! normally, as in Terraform.
+//!
+//! A *sidecar* is a provider that already runs in a container of its own. It has a `Process` too, which counts as
+//! exited once the connection has ended.
 
 use std::{
     io,
@@ -127,7 +131,8 @@ impl Process {
         let monitor = Monitor {
             spawned,
             killed,
-            // The children survive only in the CLI, which is the only caller that passes on its environment.
+            // The plugin's children survive only in the CLI. An inherited environment identifies the CLI, because no
+            // other caller passes on its environment.
             spares_children: matches!(options.environment, Environment::Inherited(_)),
             stderr_task,
             stdout_task,
@@ -213,7 +218,8 @@ impl Process {
         self.sidecar.as_ref()?.abandoned_after.get().copied()
     }
 
-    /// Returns the ID of the process or of its supervisor. After the exit, the ID may belong to another process.
+    /// Returns the ID of the plugin's process, or of the supervisor process that runs a sandboxed plugin. After the
+    /// exit, the ID may belong to another process.
     pub(crate) fn pid(&self) -> Option<u32> {
         self.pid
     }
@@ -340,7 +346,8 @@ fn describe_exit(
             format!("{status}. The provider failed to create a thread. {PID_LIMIT_HINT}")
         }
         Some(panic) => format!("{status}\n\n{panic}"),
-        // The provider's own cgroup limit is not the cause here: the supervisor reports that as a panic message.
+        // The hint names the container's memory limit. If the provider had exceeded its own cgroup's limit, the
+        // supervisor would have reported that as a panic message, which the arm above handles.
         None if was_killed_externally => format!("{status}. {OUT_OF_MEMORY_HINT}"),
         None => status,
     }

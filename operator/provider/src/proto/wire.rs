@@ -95,8 +95,10 @@ pub(crate) const MAX_SUMMARY_BYTES: usize = 4 << 10;
 pub(crate) const MAX_DETAIL_BYTES: usize = 64 << 10;
 const MAX_PATH_DEPTH: usize = 100;
 
-/// Converts diagnostics in order. An invalid severity counts as an error. Diagnostics over the limit are replaced by
-/// one notice, which is an error if any of them is.
+/// Converts diagnostics in order. An invalid severity counts as an error.
+///
+/// The diagnostics after the first `MAX_DIAGNOSTICS` are replaced by one notice. The notice is an error if any omitted
+/// diagnostic is an error.
 pub(crate) fn diags(mut raw: Vec<Diagnostic>) -> Vec<ProviderDiag> {
     let rest = raw.split_off(raw.len().min(MAX_DIAGNOSTICS));
     let mut diags: Vec<ProviderDiag> = raw.into_iter().map(convert_diagnostic).collect();

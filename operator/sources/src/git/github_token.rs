@@ -12,7 +12,8 @@ use crate::{
 
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
 
-/// Requests a token, and returns the credentials with which git presents it to `repository`.
+/// Requests a token, and returns the credentials with which git presents it to `repository`. Only the CA certificates
+/// of `trust` are used.
 pub(super) async fn installation_credentials(
     app: &GitHubApp,
     context: &FetchContext,
@@ -30,6 +31,7 @@ pub(super) async fn installation_credentials(
     let jwt = app.jwt(jiff::Timestamp::now().as_second())?;
     let auth = CredentialScope::bearer(&app.api, Some(jwt), trust);
     let mut exchange = TokenExchange::new(app, &[("contents", "read")], None);
+    // The exchange can take several requests, because it may have to look up the app's installation first.
     loop {
         let (path, body) = exchange.request();
         let mut request = Request::get(context.deadline).with(header::ACCEPT, "application/vnd.github+json");

@@ -1,5 +1,8 @@
 //! Lines of a journal: JSON, each with its number and a checksum.
 //!
+//! A line is a *record* or a *basis*. A record is an intent, which precedes a provider call, an outcome, which follows
+//! the call, or a move. A basis names a saved state over which the records can be replayed.
+//!
 //! ```text
 //! {"n":1,"sum":"...","line":{"intent":{"address":"random_pet.name","action":"create"}}}
 //! ```
@@ -36,6 +39,7 @@ enum Line<'a> {
         #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
         object: Option<&'a RawValue>,
     },
+    /// An object was deposed or restored. `from` and `to` are deposed keys, and `None` means the current object.
     Moved {
         address: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -45,9 +49,9 @@ enum Line<'a> {
         #[serde(borrow)]
         object: &'a RawValue,
     },
-    /// The state with this digest contains the records up to this number.
+    /// The state with the digest `state` already contains the records up to the number `covered`.
     Basis { state: String, covered: u64 },
-    /// An action is about to be invoked.
+    /// An action is about to be invoked. `by` is the resource instance whose change triggers the action, if any.
     Invoking {
         action: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -145,7 +149,7 @@ pub(super) enum Entry {
     Basis(Basis),
 }
 
-/// Verifies and decodes a line. Returns its sequence number and content.
+/// Verifies and decodes a line. Returns its sequence number and content. The error completes a sentence about the line.
 pub(super) fn read(bytes: &[u8]) -> Result<(u64, Entry), &'static str> {
     let Envelope { number, sum, line } =
         serde_json::from_slice(bytes).map_err(|_| "is not a journal record")?;

@@ -78,7 +78,8 @@ impl Key {
 }
 
 impl Keyring {
-    /// Derives keys from the entries of a Secret. Without `active`, data is decrypted and written unencrypted.
+    /// Derives keys from the entries of a Secret. `active` names the entry whose key encrypts new data. If it is
+    /// `None`, existing data can still be decrypted, but new data is written unencrypted.
     ///
     /// The error completes a sentence that starts with the Secret's name.
     pub fn new(secret: &str, data: &BTreeMap<String, Vec<u8>>, active: Option<&str>) -> Result<Self, String> {

@@ -1,6 +1,6 @@
 //! Renders a pull request's comment, as Markdown for GitHub, GitLab and Gitea, and the text of its commit status. Pure.
 //!
-//! Everyone who can push a branch controls the strings in a status and a diff, so each passes through `markdown`.
+//! Anyone who can push a branch controls the strings in a status and a diff, so `markdown` escapes each of them.
 //! Neither a comment nor a commit status approves anything.
 //!
 //! The modules use these terms:
@@ -56,8 +56,8 @@ pub(super) use self::{
 };
 use super::model::{decision::CommentDraft, omissions::Omissions, request::TrackedRequest};
 
-/// The longest list of destructions or outcomes that is placed first. A longer list follows the outliers and the
-/// commands, so that those stay on the first screen.
+/// The maximum number of lines with which a list of destructions or merge outcomes is placed first. A longer list is
+/// placed after the outliers and the suggested commands, so that it does not push them off the first screen.
 const MAX_LEADING_LINES: usize = 12;
 
 /// The facts in a comment.
@@ -99,7 +99,8 @@ pub(super) fn render_draft(
     })
 }
 
-/// Returns at most 60,000 bytes. The output of checks gets up to half of the space that the summary leaves, and diffs get the rest.
+/// Renders the comment, in at most 60,000 bytes. The summary is rendered first. The output of checks gets up to half of
+/// the remaining space, and the diffs get the rest.
 pub(super) fn render(report: &Report<'_>) -> String {
     let Report { marker, status, .. } = report;
     let entries = affected(&status.workspaces);
@@ -135,7 +136,8 @@ pub(super) fn render(report: &Report<'_>) -> String {
     text
 }
 
-/// The sections at the top: the title, and after a merge the outcomes and the commands that they call for.
+/// The sections at the top, starting with the title. After a merge, they also show each Workspace's *outcome*, which is
+/// what it has done with the merge, and the commands that a user should run next.
 fn opening(report: &Report<'_>, entries: &[&WorkspacePreview], commands: &Commands) -> Vec<Section> {
     let status = report.status;
     let commit = markdown::short_hash(&status.head_commit);
@@ -161,13 +163,13 @@ fn opening(report: &Report<'_>, entries: &[&WorkspacePreview], commands: &Comman
     }
 
     let title = Section::text(merge::title(entries, status.merge_commit.as_deref()));
-    let [outcomes, each_outcome] = merge::outcomes(entries);
+    let [outcomes, full_outcomes] = merge::outcomes(entries);
     let next_steps = commands.after_merge(entries);
     let preview_title = Section::text(format!("### Before the merge\n\n{scope}\n"));
     if outcomes.height() <= MAX_LEADING_LINES {
-        vec![title, outcomes, next_steps, each_outcome, preview_title]
+        vec![title, outcomes, next_steps, full_outcomes, preview_title]
     } else {
-        vec![title, next_steps, outcomes, each_outcome, preview_title]
+        vec![title, next_steps, outcomes, full_outcomes, preview_title]
     }
 }
 

@@ -1,8 +1,9 @@
-//! Reads how far the Workspaces of each merged pull request are. `model::outcome` says which facts an outcome needs.
+//! Reads the progress of each Workspace that a merged pull request affects.
 //!
-//! An *outcome* describes what a Workspace has done with a merge. Its facts cost requests, so this module first tries
-//! to compute the outcome without them, and reads only the fact that the attempt reports as missing. `decide` then
-//! computes the outcome again, and records it.
+//! An *outcome* describes what a Workspace has done with a merge, and `model::outcome` computes it. Some outcomes
+//! depend on `MergeFacts`, which take API requests to read. This module therefore first tries to compute the outcome
+//! without those facts, and reads only a fact that the attempt reports as missing. `decide` then computes the outcome
+//! again, and records it.
 
 use std::collections::BTreeMap;
 
@@ -74,6 +75,7 @@ async fn read_request(
         let Some((target, commit)) = target.and_then(|target| Some((target, target.commit()?))) else {
             continue;
         };
+        // Skip a Workspace that is not known to have fetched the merge. An existing outcome shows that it has.
         if entry.outcome.is_none() && history.has_merge(commit).await? != Some(true) {
             continue;
         }
@@ -99,7 +101,7 @@ struct History<'a> {
 }
 
 impl History<'_> {
-    /// Returns `None` while the host does not answer.
+    /// Whether `commit` contains the merge. Returns `None` while the Git host does not answer.
     async fn has_merge(&mut self, commit: &str) -> Result<Option<bool>, HostError> {
         if commit == self.merge_commit {
             return Ok(Some(true));
@@ -141,7 +143,8 @@ async fn has_current_inputs(task: &Task, workspace: &Workspace) -> bool {
     proposal.is_ok_and(|proposal| proposal.has_current_inputs())
 }
 
-/// Returns `None` if the cluster or the host does not answer.
+/// Whether the Workspace's last apply was before or after the merge. Returns `None` if the cluster or the Git host does
+/// not answer.
 async fn last_apply(
     task: &Task,
     workspace: &Workspace,

@@ -21,10 +21,12 @@ use serde::{Serialize, de::DeserializeOwned};
 /// timestamps are whole seconds.
 const ACTIVATION_DELAY: SignedDuration = SignedDuration::from_secs(2);
 
-/// An annotation of the admission policy. Edits up to this generation did not interrupt its enforcement.
+/// An annotation of the admission policy, whose value is a `metadata.generation`. The edits up to that generation are
+/// *trusted*: they did not interrupt enforcement, so objects created before them still count as verified.
 const TRUSTED_GENERATIONS: &str = "ashlar.dev/trusted-generations";
 
-/// An annotation of the test object, which makes the policies of other shards ignore it.
+/// An annotation of the test object, which names the policy under test. The API server reports only one denial, so the
+/// policies of other Ashlar releases in the cluster ignore an object that names another policy.
 const TESTED_POLICY: &str = "ashlar.dev/tested-policy";
 
 /// Whether an admission policy is enforced.
@@ -35,7 +37,8 @@ pub(in crate::cluster) enum Enforcement {
 }
 
 impl Enforcement {
-    /// Why the policy may not have verified an object that was created at this time.
+    /// Why the policy may not have verified an object with the creation time `created`. `None` if the object is
+    /// verified.
     pub(in crate::cluster) fn problem(&self, created: Timestamp) -> Option<&'static str> {
         match self {
             Self::Since(time) => (created < *time).then_some("was created or changed later; try again"),
@@ -82,10 +85,10 @@ where
     let api = Api::<K>::namespaced(client.clone(), namespace);
 
     // The API server names the policy that denies a request.
-    let policy = format!("ValidatingAdmissionPolicy '{name}'");
+    let policy_mention = format!("ValidatingAdmissionPolicy '{name}'");
     Ok(match api.create(&options, &forged).await {
         Ok(_) => Enforcement::Absent("does not deny a forged username in this namespace"),
-        Err(kube::Error::Api(status)) if status.message.contains(&policy) => {
+        Err(kube::Error::Api(status)) if status.message.contains(&policy_mention) => {
             Enforcement::Since(changed.checked_add(ACTIVATION_DELAY).unwrap_or(changed))
         }
         Err(kube::Error::Api(status)) if matches!(status.code, 400 | 403 | 422) => {
@@ -95,17 +98,18 @@ where
     })
 }
 
-/// The time of the policy's creation or last untrusted edit. It may not have been enforced before then.
+/// The time at which a policy or binding was created, or had its last edit that `TRUSTED_GENERATIONS` does not cover.
+/// The policy may not have been enforced before that time.
 fn last_change(metadata: &ObjectMeta) -> Timestamp {
     let annotation = metadata
         .annotations
         .as_ref()
         .and_then(|all| all.get(TRUSTED_GENERATIONS));
     let trusted: i64 = annotation.and_then(|text| text.parse().ok()).unwrap_or(1);
-    let is_edited = metadata.generation.is_none_or(|generation| generation > trusted);
+    let has_untrusted_edit = metadata.generation.is_none_or(|generation| generation > trusted);
 
     let writes = metadata.managed_fields.iter().flatten();
-    let edits = writes.filter(|write| is_edited && write.subresource.is_none());
+    let edits = writes.filter(|write| has_untrusted_edit && write.subresource.is_none());
     let times = edits
         .filter_map(|write| write.time.as_ref())
         .chain(&metadata.creation_timestamp);

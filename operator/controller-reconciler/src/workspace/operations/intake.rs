@@ -24,7 +24,8 @@ use crate::{
 pub(crate) struct Intake {
     /// Whether a user has cancelled the run.
     pub(crate) is_cancelled: bool,
-    /// Whether new Operations may be waiting, because the list failed. No watch reports them again.
+    /// Whether listing the Operations failed, so that new ones may be waiting. Their watch events are not repeated, so
+    /// the caller must schedule a retry.
     pub(crate) is_incomplete: bool,
 }
 
@@ -35,7 +36,7 @@ pub(crate) async fn run(
     run: Option<&Run>,
 ) -> Result<Intake, ReconcileError> {
     let reference = WorkspaceRef::of(workspace);
-    // A failure does not end the reconcile, so that the Workspace's status can report a lasting one.
+    // The reconcile continues if the list fails, so that the Workspace's status can report a persistent failure.
     let listed = context.operations.list(&context.cached_client, &reference).await;
     let is_incomplete = listed.is_err();
     let (finished, open): (Vec<_>, Vec<_>) = listed.into_iter().flatten().partition(is_finished);
@@ -66,7 +67,8 @@ pub(crate) async fn run(
     })
 }
 
-/// Verifies an Operation, and binds it to this Workspace unless an earlier one with the same name accepted it.
+/// Verifies an Operation, and records in an annotation that this Workspace has accepted it. The Operation fails instead
+/// if an earlier Workspace with the same name has accepted it.
 async fn accept(
     context: &Context,
     workspace: &Workspace,
@@ -101,7 +103,8 @@ pub(super) fn abandoned(operation: &Operation) -> Transition {
     Transition::new(Failed, message)
 }
 
-/// Verifies a new or copied Operation. Returns `None` for one that was verified before.
+/// Verifies the requester of a new Operation, and skips an Operation that was restored from a backup. Returns `None`
+/// for an Operation that was verified before.
 pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube::Result<Option<Transition>> {
     if let Some(original_uid) = operation.annotations().get(ORIGINAL_UID) {
         if Some(original_uid) != operation.metadata.uid.as_ref() {
@@ -136,7 +139,8 @@ async fn unlock(
     };
     let failed = |diags| ReconcileError::Lock(format_errors(&diags));
 
-    // The requester is authorized only for this Workspace, whose spec can name another Workspace's state.
+    // The requester is authorized only for this Workspace, but its spec can name a state that another Workspace owns.
+    // Such a state must not be unlocked.
     if let Some(owner) = owner_of(&context.client, &slot).await.map_err(failed)?
         && let Some(other) = other_owner(context, workspace, &slot, &owner).await
     {
@@ -169,7 +173,8 @@ async fn unlock(
     })
 }
 
-/// Deletes the oldest Operations with the Workspace's label. Another tool may manage the others.
+/// Deletes the oldest finished Operations that exceed `spec.history.runs`. Only Operations with the Workspace's label
+/// are deleted, because another tool may manage those without it.
 async fn prune(context: &Context, workspace: &Workspace, finished: &[Operation]) {
     let limit = workspace.spec.history.clone().unwrap_or_default().runs;
     let owned = finished

@@ -8,7 +8,8 @@
 //! | `progress` | Derives the status of the first Operation in the queue |
 //! | `orphans` | Reports the Operations whose Workspace does not exist |
 //!
-//! An Operation counts only if the admission policy verified it, and only under the UID with which it was first seen.
+//! An Operation is carried out only if the admission policy has verified its requester. It must also still have the UID
+//! with which the operator first saw it, so that a copy restored from a backup is not carried out again.
 
 mod cancel;
 pub(super) mod intake;
@@ -24,8 +25,10 @@ use self::queue::Transition;
 use super::{context::Context, decision::Decision, error::ReconcileError, observe::Observed};
 use crate::cluster::{decisions::operations::set_status, events::Notice};
 
-/// Writes the status of each Operation in the queue. Call this before the Workspace's status is published, because the
-/// result of a run is discarded after that.
+/// Writes the status of each Operation in the queue.
+///
+/// Call this before the Workspace's status is published. An Operation's status depends on the result of its run, and
+/// that result is discarded once the Workspace's status is published.
 pub(super) async fn report(
     context: &Context,
     observed: &Observed,
@@ -55,7 +58,8 @@ pub(super) async fn report(
     Ok(())
 }
 
-/// Writes the status if it changes, and publishes an event for a result.
+/// Writes the Operation's status if `transition` changes it. Publishes an event if the Operation has succeeded or
+/// failed.
 async fn advance(
     context: &Context,
     workspace: &Workspace,
@@ -88,7 +92,8 @@ async fn advance(
     Ok(updated)
 }
 
-/// The status of an Operation after `transition`. Without a `digest`, the status keeps the one that it has.
+/// The status of an Operation after `transition`. `digest` identifies the Operation's plan. If it is `None`, the
+/// earlier digest remains.
 fn new_status(operation: &Operation, transition: Transition, digest: Option<String>) -> OperationStatus {
     let Transition { phase, message } = transition;
     OperationStatus {

@@ -1,4 +1,7 @@
-//! Creates the Secret, the request and the Job of a run.
+//! Creates the Secret and the Job of a run, and stores the run's request for the Job to read.
+//!
+//! The operator and the Job communicate through that Secret. It also carries the *ticket* that lets the Job download
+//! from the operator's provider cache.
 
 use ashlar_api::{Execution, Reason, WORKSPACE_LABEL};
 use ashlar_controller_model::{
@@ -57,7 +60,8 @@ impl JobExecutor {
         keys: &WorkspaceKeys,
     ) -> Result<(), LaunchError> {
         let workspace = &request.info.workspace;
-        // Check the lock here: a locked state is retried every few seconds, too often to start a Pod each time.
+        // The Job would find the lock too. But a run on a locked state is retried every few seconds, which is too often
+        // to start a Pod each time.
         if let Some(holder) = lock_holder(&self.client, &workspace.slot()?).await? {
             return Err(LaunchError::Failed(RunError::lock_held(holder, workspace)));
         }
@@ -78,7 +82,7 @@ impl JobExecutor {
 
         let result = self.create_job(secret.clone(), request, execution, keys).await;
         if result.is_err() {
-            // If this fails too, the Job's missing Pod is noticed later.
+            // If the deletion fails too, the Secret remains, and the operator later notices that the run has no Pod.
             let _ = self.delete(&secret).await;
         }
         result
@@ -105,7 +109,8 @@ impl JobExecutor {
         LaunchError::Failed(RunError::failed(Reason::JobFailed, message))
     }
 
-    /// Lists the LimitRanges. Returns none if that is forbidden, as with the RBAC rules of an earlier chart.
+    /// Lists the LimitRanges. The list is empty if the operator may not read them, as with the RBAC rules of an earlier
+    /// chart.
     async fn limit_ranges(&self, namespace: &str) -> kube::Result<Vec<LimitRange>> {
         match self.api(namespace).list(&ListParams::default()).await {
             Err(kube::Error::Api(status)) if status.code == 403 => Ok(Vec::new()),
@@ -128,8 +133,8 @@ impl JobExecutor {
         Secret {
             metadata: ObjectMeta {
                 name: Some(job::secret_name(&run.lane())),
-                // The Workspace does not own the Secret. Its foreground deletion would otherwise delete the Secret,
-                // which revokes the Job's token during an apply.
+                // The Workspace must not own the Secret. A foreground deletion of the Workspace would delete the
+                // Secret, and so revoke the Job's token during an apply.
                 owner_references: preview.map(|preview| vec![preview.owner_reference()]),
                 labels: Some(labels.into()),
                 annotations: Some([(job::WORKSPACE_NAME.to_owned(), run.workspace.name.clone())].into()),
@@ -154,13 +159,13 @@ impl JobExecutor {
         let owner = secret.owner_ref(&()).unwrap_or_default();
         let payload = Payload::write(&self.client, namespace, owner.clone(), &job::encode(request).0).await?;
         let token = access::token(&self.client, namespace, &secret, request.timeout).await?;
-        let access = kubeconfig(&settings.cluster, namespace, &serde_json::json!({"token": token}));
+        let config = kubeconfig(&settings.cluster, namespace, &serde_json::json!({"token": token}));
 
         let data = secret.data.get_or_insert_default();
         data.extend(settings.secret_entries());
         data.insert(key::REQUEST.to_owned(), job::encode(&payload));
         data.insert(key::WORKSPACE_KEYS.to_owned(), job::encode(keys));
-        data.insert(key::KUBECONFIG.to_owned(), ByteString(access.into_bytes()));
+        data.insert(key::KUBECONFIG.to_owned(), ByteString(config.into_bytes()));
         let (api, name) = self.locate(&secret);
         api.replace(name, &post_params(), &secret).await?;
 
@@ -182,8 +187,9 @@ fn claims(request: &RunRequest, secret: &Secret, account_uid: String) -> Claims 
         expires_at: ashlar_clock::now()
             .checked_add(lifetime)
             .unwrap_or(Timestamp::MAX),
-        // Jobs share schemas if they have the same storage account, because they can already falsify each other's
-        // plans. Unlike the namespace's name, the account's UID does not pass to a later tenant.
+        // `account_uid` identifies the ServiceAccount with which a namespace's Jobs access states and plans. Jobs with
+        // the same account can already falsify each other's plans, so they may also share provider schemas. The
+        // namespace's name is not used, because a later tenant can get the same name.
         schema_scope: account_uid,
         // A preview runs unreviewed code, so other Jobs must not receive schemas from it.
         may_store_schemas: request.info.preview.is_none(),

@@ -26,9 +26,10 @@ use self::allocation::{Allocation, measure_live};
 
 /// The limit divided by this number is the *tolerance*.
 ///
-/// Values are tracked only once a run has reserved more than the tolerance, so most runs never pay for tracking. While
-/// the estimate exceeds the limit, a recount is due only after it has grown by the tolerance. Together, these rules can
-/// make the estimate too high by twice the tolerance.
+/// Two rules save time, and each can make the estimate too high by the tolerance:
+///
+/// - Values are tracked only once a run has reserved more than the tolerance, so most runs never pay for tracking.
+/// - While the estimate exceeds the limit, a recount is due only after the estimate has grown by the tolerance.
 const TOLERANCE_DIVISOR: u64 = 32;
 
 /// The limit divided by this number is the least growth, in bytes, between two recounts.
@@ -98,8 +99,8 @@ impl Memory {
         tracked.growth = tracked.growth.saturating_add(bytes);
         if tracked.growth >= interval {
             tracked.recount();
-            // Empty the caches already within the tolerance of the limit. If they stayed full, the run could reach the
-            // limit before the next recount is due.
+            // Empty the caches as soon as the estimate is within the tolerance of the limit. If they stayed full, the
+            // run could reach the limit before the next recount is due.
             if total(&tracked) > limit - tolerance {
                 tracked.evict();
             }
@@ -127,7 +128,7 @@ impl Memory {
         tracked.growth = tracked.growth.saturating_add(bytes);
     }
 
-    /// Releases everything that is charged so far.
+    /// Releases all reservations and tracked values, and empties the caches.
     pub(crate) fn reset(&self) {
         let mut tracked = self.tracked.lock();
         self.reserved.store(0, Relaxed);
@@ -143,8 +144,8 @@ impl Tracked {
         let overhead: u64 = caches.map(|cache| cache.overhead()).sum();
         self.measured = overhead + measure_live(&mut self.values);
 
-        // A recount never raises the estimate. The measurement can be higher, because the values can share parts that
-        // were never charged, such as the attributes of resources.
+        // A recount never raises the estimate. The measurement can exceed the estimate, because tracked values can
+        // contain parts for which no memory was reserved, such as the attributes of resources.
         self.bytes = self.bytes.min(self.measured);
         self.growth = 0;
     }
@@ -158,8 +159,11 @@ impl Tracked {
 }
 
 impl Reservations<'_> {
-    /// Charges the reservations only for as long as `result`, or any part of it, is in use. Up to `retained` bytes stay
-    /// reserved, for memory that outlives the computation without being part of a value.
+    /// Assigns the reservations to `result`. They then count towards the estimate only while some part of `result` is
+    /// in use.
+    ///
+    /// Up to `retained` bytes stay reserved until the run ends. They cover memory that outlives the expression without
+    /// being part of a value, such as its diagnostics.
     pub fn assign(self, result: Option<&Value>, retained: u64) {
         let cumulative = self.memory.cumulative.load(Relaxed);
         let has_new_reservations = cumulative != self.cumulative;

@@ -226,7 +226,8 @@ struct ValueNode<'a> {
     value: Option<&'a Json>,
     unknown: &'a Json,
     sensitive: &'a Json,
-    /// The marks of the value on the other side of the change, which often has the same content.
+    /// The `sensitive` tree of the other side of the change: that of `before` for an `after` value, and vice versa.
+    /// Both sides often have the same content, so a part that is sensitive on either side is hidden.
     opposite_sensitive: &'a Json,
 }
 
@@ -299,7 +300,7 @@ impl<'a> ValueNode<'a> {
         }
     }
 
-    /// Describes a collection without its elements, which can be sensitive.
+    /// Describes the value. The elements of a collection are left out, because they can be sensitive.
     fn describe(self) -> String {
         match self.value {
             _ if self.unknown == true => "(known after apply)".to_owned(),
@@ -356,6 +357,7 @@ impl Comparison<'_> {
         }
 
         let steps: BTreeSet<_> = nodes.into_iter().flat_map(ValueNode::steps).collect();
+        // The values are equal at this level. If they have no children, also compare their sensitivity.
         if steps.is_empty() && terraform.has_content() && terraform.is_sensitive() != ashlar.is_sensitive() {
             let describe = |node: ValueNode<'_>| {
                 let text = if node.is_sensitive() {

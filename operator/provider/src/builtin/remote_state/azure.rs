@@ -7,8 +7,9 @@ use super::arguments::Arguments;
 
 /// Arguments that are accepted and ignored. `endpoint` has no effect in Terraform either.
 ///
-/// The others configure authentication methods that Ashlar does not support, and that have a lower precedence than the
-/// supported ones. Ignoring them lets a block that was written for a CI pipeline work with a Workspace's credentials.
+/// The other arguments configure authentication methods that Ashlar does not support. Those methods have a lower
+/// precedence than the supported ones. Ignoring the arguments lets a block that was written for a CI pipeline work with
+/// a Workspace's credentials.
 const IGNORED: [&str; 8] = [
     "ado_pipeline_service_connection_id",
     "client_certificate_password",

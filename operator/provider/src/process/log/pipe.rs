@@ -1,7 +1,8 @@
 //! Reads lines from a pipe in batches.
 //!
-//! Providers write each log line separately, and can write a dozen per request. A pipe that is registered with the
-//! runtime wakes a thread for every write, so this one is registered only while it is idle.
+//! Providers write each log line separately, and can write a dozen per request. While a pipe is registered with the
+//! Tokio runtime, every write wakes a thread. This module therefore polls the pipe while lines arrive, and registers it
+//! only to wait when it is empty.
 
 use std::{
     fs::File,

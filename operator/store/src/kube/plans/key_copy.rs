@@ -1,7 +1,9 @@
-//! Stores the operator's copy of the keys of an encrypted state, so that a user who removes a key too early loses nothing.
+//! Stores the operator's copy of the keys that encrypt a state. If a user removes a key that the state still needs, the
+//! operator can decrypt the state with this copy.
 //!
-//! The copy is one Secret, which is encrypted like a plan. In a terminating namespace, the chart's admission policy protects
-//! that Secret until the state has been moved out. The copy is moved with the state, and deleted when the state is adopted.
+//! The copy is one Secret, which is encrypted like a plan. When a namespace is deleted, the operator moves each state
+//! in it, with the key copy, to the operator's own namespace. The chart's admission policy protects the Secret until
+//! that move. The copy is deleted when a Workspace adopts the state.
 
 use std::collections::BTreeMap;
 
@@ -95,6 +97,8 @@ impl KeyCopy {
         envelope::decrypt(&self.keys, self.binding(), &envelope, &[piece]).ok()
     }
 
+    /// Ties the ciphertext to the original state Secret. `Binding` normally identifies a plan, so the Secret's name
+    /// takes the place of the UID, and a constant takes the place of the digest.
     fn binding(&self) -> Binding<'_> {
         Binding {
             namespace: &self.original_namespace,

@@ -1,13 +1,14 @@
 //! Recognizes drift that is already in the state. Pure.
 //!
-//! An apply saves every refreshed value, including those that it does not correct: ignored drift, drift in
-//! `Observe` mode, and drift whose correction fails. Reverting such a value would then look like a change to the
-//! configuration. So the baseline has the *known drift*: for each such attribute, a hash of its value before the
-//! drift. If the baseline has no room for some of it, that part is *forgotten*.
+//! An apply saves every refreshed value, even drift that it does not correct: ignored drift, drift in `Observe` mode,
+//! and drift whose correction fails. A later plan that reverts such a value would look like the result of an edit.
 //!
-//! The *baseline* is the data that is stored with the state for later plans to compare with. For example, `size` drifts
-//! from 1 to 2, and an apply saves the 2. The baseline then has the hash of 1. A later plan that changes `size` to 1
-//! matches that hash, and so reverts drift. A plan that changes it to 3 follows an edit.
+//! The *baseline* is the data that is stored with the state for later plans to compare with. It includes the *known
+//! drift*: for each drifted attribute in the state, a hash of the value before the drift. The baseline has a size
+//! limit, and drift that does not fit is *forgotten*.
+//!
+//! For example, `size` drifts from 1 to 2, and an apply saves the 2. The baseline then has the hash of 1. A later plan
+//! that changes `size` to 1 matches that hash, and so reverts drift. A plan that changes `size` to 3 follows an edit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,15 +22,16 @@ use ashlar_plan::{
 };
 use ashlar_value::{Data, Mark, Value};
 
-/// The path of a missing object.
+/// Takes the place of an attribute path if the drift is that the whole object is missing.
 const WHOLE_OBJECT: &str = "";
-/// Precedes the fingerprint of the key in the hash of a sensitive value.
+/// Separates the hash of a sensitive value from the fingerprint of the key that produced the hash.
 const KEY_SEPARATOR: char = '@';
 
 /// The drift that a baseline remembers.
 pub(super) struct DriftMemory<'a> {
     pub(super) known: &'a KnownDrift,
-    /// Any address from this one on may have drift that `known` lacks.
+    /// The first address with forgotten drift. This address, and any that sorts after it, may have drift that `known`
+    /// lacks.
     pub(super) forgotten: Option<&'a str>,
     /// The Workspace's hash key.
     pub(super) key: &'a [u8],
@@ -92,8 +94,10 @@ impl DriftMemory<'_> {
         }
     }
 
-    /// The known drift to store once the plan's refreshed state is saved. `reverted` is the drift that the plan reverts,
-    /// and `preserved` has the rules for the attributes that no plan reverts.
+    /// The known drift to store once the plan's refreshed state is saved.
+    ///
+    /// `reverted` is the drift that the plan reverts. `preserved` has the ignore rules with `preserve: true`, whose
+    /// attributes retain their drifted values.
     pub(super) fn after<'d>(
         &self,
         plan: &Plan,
@@ -107,15 +111,16 @@ impl DriftMemory<'_> {
         let is_refresh = plan.options.mode == Mode::RefreshOnly;
         let is_unplanned = |address: &str, path: &str| is_refresh || is_ignored(preserved, address, path);
 
-        // A complete plan supersedes the earlier drift of every attribute that it plans.
+        // A complete plan contains every change that the configuration requires. After such a plan, earlier drift
+        // remains only in the attributes that the plan leaves as they are.
         let mut known = self.known.clone();
         known.retain(|address, paths| {
             paths.retain(|path, _| !plan.is_complete() || is_unplanned(address, path));
             !paths.is_empty()
         });
 
-        // New drift that the plan leaves in place. An earlier hash remains, because it has the value before
-        // any drift.
+        // Add the new drift that the plan leaves in place. An earlier hash is not replaced, because it describes the
+        // value before any drift.
         if is_refresh || !preserved.is_empty() {
             for drift in &plan.drift {
                 let address = drift.address.to_string();
@@ -133,7 +138,7 @@ impl DriftMemory<'_> {
             return known;
         }
 
-        // The drift that the plan reverts, in case its correction fails.
+        // Add the drift that the plan reverts, because it stays in the state if the correction fails.
         let planned = current_changes(plan);
         for Drifted { address, attributes } in reverted {
             let Some(change) = planned.get(address) else {
@@ -156,8 +161,9 @@ impl DriftMemory<'_> {
     /// restored Workspace. A sensitive value is hashed with the Workspace's key, and the hash ends with a fingerprint
     /// of that key.
     ///
-    /// `swapped` has the paths of empty blocks that replace each other, as when `action { allow {} }` becomes `action {
-    /// block {} }`. Such a block has no values, so its hash also covers where it is present.
+    /// `swapped` has the paths of empty blocks that replace each other, as when `action { allow {} }` becomes
+    /// `action { block {} }`. Such a block has no values to hash, so the hash also covers which parent blocks contain
+    /// it.
     fn hash(&self, plan: &Plan, object: &Value, path: &str, swapped: &BTreeSet<String>) -> String {
         let name = path.split('.').next().unwrap_or(path);
         let Some(attribute) = object.as_entries().and_then(|attributes| attributes.get(name)) else {
@@ -181,7 +187,8 @@ impl DriftMemory<'_> {
     }
 }
 
-/// Whether two hashes may be of the same value. With different keys, as after a rename, that cannot be ruled out.
+/// Whether two hashes may be of the same value. Hashes with different keys cannot be compared, so they count as a
+/// match. The key differs after a Workspace is renamed, for example.
 fn may_match(stored: &str, planned: &str) -> bool {
     match (
         stored.split_once(KEY_SEPARATOR),
@@ -216,7 +223,7 @@ fn layout_along(value: &Value, path: &[&str]) -> String {
     }
 }
 
-/// The attributes that really changed in an entry of `plan.drift`.
+/// The paths that have drifted in an entry of `plan.drift`. For a missing object, the only path is `WHOLE_OBJECT`.
 pub(super) fn drifted_paths(drift: &Change, schemas: &Schemas) -> BTreeSet<String> {
     if drift.action == Action::Delete {
         return BTreeSet::from([WHOLE_OBJECT.to_owned()]);

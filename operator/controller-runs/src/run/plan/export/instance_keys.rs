@@ -13,7 +13,8 @@ use super::secrets::Secrets;
 pub(super) struct InstanceKeys(BTreeMap<String, usize>);
 
 impl InstanceKeys {
-    /// Masks the members of an object that are keys or addresses.
+    /// Masks the members of a JSON object that hold instance keys or addresses. The names are those of Terraform's JSON
+    /// plan format.
     pub(super) fn mask_members(&mut self, object: &mut Json, secrets: &Secrets) {
         for (name, member) in object.as_object_mut().into_iter().flatten() {
             match (name.as_str(), member) {
@@ -43,6 +44,7 @@ impl InstanceKeys {
     fn mask_address(&mut self, address: &mut Json, secrets: &Secrets) {
         let Json::String(address) = address else { return };
 
+        // Split the address at each quote that is not escaped with a backslash.
         let mut is_escaped = false;
         let parts = address.split(|character: char| {
             let is_quote = character == '"' && !is_escaped;
@@ -75,8 +77,10 @@ impl InstanceKeys {
     }
 }
 
-/// Decodes the escapes of a quoted key. A key with one of the rare escapes that JSON lacks is returned unchanged. The
-/// search for secrets also knows that escaped form.
+/// Decodes the escapes of a quoted key with the JSON parser.
+///
+/// HCL has a few escapes that JSON lacks, and a key with one of them is returned unchanged. A secret in such a key is
+/// still found, because the search for secrets also covers that escaped form.
 fn unescape(quoted: &str) -> String {
     match serde_json::from_str::<String>(&format!("\"{quoted}\"")) {
         Ok(key) => key.replace("$${", "${").replace("%%{", "%{"),

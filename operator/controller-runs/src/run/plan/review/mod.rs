@@ -29,7 +29,7 @@ use self::{diff::Rendered, source_text::Configuration};
 use super::engine::Created;
 use crate::run::{context::session::RunSession, stored::stored_plan};
 
-/// Renders the diff of a plan that is no longer needed otherwise.
+/// Renders the diff of a plan. This consumes the plan, so call it after every other use.
 pub(super) fn render(created: Created, causes: &BTreeMap<String, ChangeCause>) -> Rendered {
     let tree = created.tree.as_ref();
     diff::render(created.plan, tree, &created.schemas, &created.redactor, causes)
@@ -48,20 +48,20 @@ async fn last_applied(session: &RunSession) -> Option<AppliedInputs> {
 
 /// The part of a review that says where the plan comes from.
 fn context(session: &RunSession, digest: &str, earlier: Option<&AppliedInputs>) -> PlanReview {
-    let context = &session.review;
+    let from_reconciler = &session.review;
     let mut review = PlanReview::default();
     review.pull_request = session
         .preview
         .as_ref()
         .and_then(|preview| preview.kind.pull_request());
-    review.revision.clone_from(&context.revision);
+    review.revision.clone_from(&from_reconciler.revision);
     review.last_applied_revision = earlier.and_then(|earlier| earlier.revision.clone());
     // A plan with the digest of the latest one is the same plan, and keeps its original cause.
-    review.cause = match &context.latest {
+    review.cause = match &from_reconciler.latest {
         Some((latest, cause)) if latest == digest => Some(cause.clone()),
-        _ => context.cause.clone(),
+        _ => from_reconciler.cause.clone(),
     };
-    review.delays.clone_from(&context.delays);
+    review.delays.clone_from(&from_reconciler.delays);
     review
 }
 

@@ -1,5 +1,7 @@
 //! Truncates a reference to the steps that the resource's schema defines.
 //!
+//! A *step* is one attribute access or index after the resource's address, such as `.tags` or `[0]`.
+//!
 //! Behavior reference: Terraform `internal/lang/globalref/validate.go`.
 
 use std::borrow::Cow;
@@ -78,7 +80,7 @@ fn outline(schema: &Block, steps: &[Step]) -> Type {
     Type::object(attributes.chain(blocks))
 }
 
-/// Returns the JSON key of a step and the type that it selects.
+/// Returns the JSON key of a step and the type that the step selects, or `None` if the step is not valid for `ty`.
 fn enter<'t>(ty: &'t Type, step: &Step) -> Option<(Json, &'t Type)> {
     let key = match ty {
         Type::List(_) | Type::Tuple(_) => number(&position(step)?)?,

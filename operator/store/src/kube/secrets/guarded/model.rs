@@ -1,8 +1,12 @@
 //! Model-checks fencing and the journal: every interleaving of the requests of successive lock holders.
 //!
-//! The decisions are those of `fencing`, `recovery` and `Journal`. The model supplies the API server, the provider and the
-//! network. The lock can be taken over at any time, and its earlier holders never notice, as after a pause with a stopped
-//! clock. A run that takes no more steps has crashed.
+//! Each *run* acquires the state lock with a higher *fencing number*. It *claims* the journal Secret and the state
+//! Secret by writing that number to them, which *fences* earlier runs: they must stop writing. The run then performs
+//! its *script*, which lists the writes and provider calls of one apply.
+//!
+//! The production code in `fencing`, `recovery` and `Journal` takes the decisions. The model supplies the API server,
+//! the provider and the network. The lock can be taken over at any time. An earlier holder never notices that its lock
+//! has expired, as if its process and its clock had been paused. A crash is modelled as a run that takes no more steps.
 
 mod script;
 
@@ -21,9 +25,11 @@ use super::{
 };
 
 struct JournalModel {
+    /// The maximum number of runs.
     runs: u64,
-    /// Every run creates those that it does not find.
+    /// The addresses of the resources. Every run creates the resources that the state and the journal lack.
     resources: &'static [&'static str],
+    /// The maximum number of failed requests in one interleaving.
     network_faults: u8,
 }
 
@@ -56,10 +62,11 @@ impl Hash for Writer {
 enum Phase {
     /// Read the next Secret to claim. Holds the number of the attempt.
     Read(usize),
+    /// Write the claim. Holds the number of the attempt, and the Secret to write.
     Claim(usize, Stored),
-    /// Perform the operation with this index.
+    /// Perform the operation with this index in the script.
     Perform(usize),
-    /// Read the Secret after the write of this operation has failed.
+    /// The write of the operation with this index has failed. Read the Secret to learn whether the write was stored.
     Resolve(usize),
     Finished,
     Stopped {
@@ -78,15 +85,18 @@ struct Run {
 
 #[derive(Clone, Debug, Default, Hash, PartialEq)]
 struct World {
-    /// A Secret without a resource version does not exist.
+    /// The journal Secret and the state Secret. A Secret without a resource version does not exist.
     secrets: [Stored; 2],
+    /// What a reader of the Secrets finds.
     summary: Summary,
     runs: Vec<Run>,
-    /// A write that has timed out and can still reach the API server.
+    /// A write that has timed out and can still reach the API server, with the index of its Secret.
     delayed: Option<(usize, Stored)>,
+    /// The number of network failures so far.
     network_faults: u8,
     /// The provider's objects.
     objects: Vec<&'static str>,
+    /// Whether a write has replaced a Secret that had a higher fencing number.
     has_stale_write: bool,
 }
 
@@ -138,6 +148,7 @@ impl JournalModel {
         (network == Network::Reliable).then_some(written)
     }
 
+    /// Records a claimed Secret, and returns the next phase. Once both Secrets are claimed, the run starts its script.
     fn finish_claim(&self, run: &mut Run, secret: Secret) -> Phase {
         run.writers.push(Arc::new(Writer::new(run.fence, secret)));
         if run.writers.len() <= STATE {
@@ -148,7 +159,8 @@ impl JournalModel {
         Phase::Perform(0)
     }
 
-    /// One request or provider call, in the order of `GuardedSecret::claim` and `GuardedSecret::update`.
+    /// Performs one request or provider call, and returns the run's next phase. The requests have the same order as in
+    /// `GuardedSecret::claim` and `GuardedSecret::update`.
     fn step(&self, world: &mut World, run: &mut Run, network: Network) -> Result<Phase, Rejection> {
         let position = match run.phase.clone() {
             Phase::Read(attempt) => {
