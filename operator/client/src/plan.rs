@@ -91,8 +91,10 @@ pub fn other_results<'a>(results: &'a [RuleResult], obstacles: &[Obstacle]) -> V
 
 /// Returns the Workspace's holds if `obstacles` may not mention them, so that a front end can show them separately.
 ///
-/// That happens in two cases. An older operator or CRD lists no obstacles at all. And with an `Unreadable` or
-/// `AwaitingHandover` obstacle, the gate may not have listed the others.
+/// That happens in two cases:
+///
+/// - An older operator or CRD lists no obstacles at all.
+/// - There is an `Unreadable` or `AwaitingHandover` obstacle, so the gate may not have listed the other obstacles.
 pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &'a [Hold] {
     let hides_others = |obstacle: &Obstacle| ReasonClass::parse(&obstacle.reason).hides_obstacles();
     match &workspace.status {
@@ -102,10 +104,10 @@ pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &
 }
 
 /// For a plan that used a minimal refresh, and so read only some objects, returns when all objects were last read.
-/// Pass `plan` only if the plan is the one in the Workspace's status.
 ///
-/// A later drift check can confirm that plan without publishing its review again. The status is then more recent than
-/// `review`, so it takes precedence.
+/// `plan` must be `None` unless the displayed plan is the one in the Workspace's status. A later drift check can
+/// confirm that plan without publishing its review again. The status is then more recent than `review`, so the status
+/// takes precedence.
 pub fn last_full_check(
     workspace: &Workspace,
     plan: Option<&PlanStatus>,

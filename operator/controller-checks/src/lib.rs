@@ -1,30 +1,37 @@
 //! Checks: containers that examine a plan for a PlanPolicy rule, as Jobs in a dedicated namespace.
 //!
-//! A check has one or more *attempts*, each of which is a Job. It belongs to a *scope*, which is a Workspace or one of its
-//! previews. The tool in the container reads the *export*: the plan in Terraform's JSON format, masked, and stored encrypted.
-//! Each result has a *seal*, a keyed hash that shows that the operator produced it for this rule and this plan.
+//! A check has one or more *attempts*, each of which is a Job. A check belongs to a *scope*, which is a Workspace or
+//! one of its pull request previews. The tool in the container reads the *export*: the masked plan in Terraform's JSON
+//! format, which is stored encrypted. Each result has a *seal*, a keyed hash that shows that the operator produced the
+//! result for this rule and this plan.
 //!
-//! The reconciler or a Repository's task calls [`JobChecker`] with the results that it has recorded, and records the answer. Each
-//! result follows from the recorded one and from the cluster, so any replica can continue a check. No call waits for a container
-//! or sleeps, so a waiting plan holds no lock or worker.
+//! The caller is the reconciler or a Repository's task. It passes the results that it has recorded to [`JobChecker`],
+//! and records the new results that it gets back. A new result depends only on the recorded result and on the cluster,
+//! so any replica can continue a check. No call waits for a container or sleeps, so a waiting plan holds no lock or
+//! worker.
 //!
 //! # The steps for one rule
 //!
 //! 1. **Identify.** Read a *snapshot* of the rule's files and variables. A keyed hash covers the snapshot, the rule, the scope, the
 //!    plan's digest and masked attributes, and the latest request to reconcile. That hash authenticates the result and names the
 //!    Job, so any change starts a new check.
-//! 2. **Queue.** Namespaces take turns on each replica. Creating a Job claims a slot. The replica then lists all Jobs, and
-//!    continues only if they are within the limit.
-//! 3. **Start.** An immutable Secret with the snapshot and a single-use ticket lets the Pod start. Its init container exchanges
-//!    the ticket for the export.
-//! 4. **Decide.** The verdict is the tool's exit code. It counts only in the Pod's final phase, because the kubelet reports an
-//!    eviction no earlier.
+//! 2. **Queue.** All replicas share one limit on the number of Jobs. On each replica, the waiting namespaces take
+//!    turns. A replica first creates the Job and then lists all Jobs. It continues only if their number is within the
+//!    limit.
+//! 3. **Start.** The Pod cannot start until its Secret exists. That Secret is immutable, and has the snapshot and a
+//!    single-use ticket. The Pod's init container exchanges the ticket for the export.
+//! 4. **Decide.** The verdict is the tool's exit code. The exit code counts only once the Pod is in its final phase,
+//!    because until then the kubelet does not report whether the Pod was evicted.
 //! 5. **Publish.** The first 64 KiB of the log are redacted and stored in a Plan object. The Job is deleted once its result is
 //!    recorded.
 //!
-//! Watches of the namespace for checks trigger these calls and serve their reads. A verdict, the confirmation of an apply, and any
-//! read during a watch failure use the API server. If a file is temporarily unreadable, the result is pending, and its `seal`
-//! holds the earlier result until that can be verified again.
+//! The operator watches the namespace in which the Jobs run. A change there triggers the next call, and most reads use
+//! the cache of those watches. Reads go to the API server for a verdict, for the confirmation of an apply, and while a
+//! watch is failing.
+//!
+//! While one of a rule's files is temporarily unreadable, the hash of step 1 is unavailable, so the recorded result
+//! cannot be verified. The check is then reported as pending, and the `seal` field of that pending result preserves the
+//! recorded one.
 //!
 //! # Invariants
 //!

@@ -96,6 +96,7 @@ impl CheckRule {
             return diags;
         }
 
+        // The diagnostics of the message were collected above, so this second evaluation discards them.
         let message = Message::evaluate(&self.error_message, scope, &mut Diags::new());
         let error = match is_violated(&condition) {
             _ if message.has_wrong_type => message.error,
@@ -134,7 +135,8 @@ impl CheckRule {
 
         match (is_violated(&condition), message.text) {
             (Ok(true), Some(text)) => {
-                // Each instance stores a copy of the message. If that exceeds the budget, the run reports it.
+                // Each module instance stores a copy of the message, so the text counts against the run's memory
+                // budget. The result of `grant` is ignored, because the run itself reports an exceeded budget.
                 scope.caps().grant(text.len());
                 let values = describe_references(&self.condition, scope, ErrorCause::Content);
                 diags.extend(message.error);
@@ -215,7 +217,7 @@ struct Message {
 impl Message {
     fn evaluate(expr: &Expr, scope: &dyn Scope, diags: &mut Diags) -> Self {
         let (value, own_diags) = evaluate(expr, scope);
-        let absent = own_diags.has_errors() || value.is_null();
+        let is_failed_or_null = own_diags.has_errors() || value.is_null();
         diags.extend(own_diags);
 
         let marks = value.marks_deep();
@@ -225,7 +227,7 @@ impl Message {
         let string = convert(&value, &Type::String);
 
         let (text, error) = match (&string, hidden_by) {
-            _ if absent => (None, None),
+            _ if is_failed_or_null => (None, None),
             (Ok(string), None) => (string.as_str().map(|text| text.trim()), None),
             (Ok(_), Some(HidingMark { name, function, .. })) => {
                 let detail = format!(
@@ -243,9 +245,9 @@ impl Message {
 
         let text = text.filter(|text| !text.is_empty()).unwrap_or(UNAVAILABLE);
         Self {
-            text: (absent || value.is_known()).then(|| text.to_owned()),
+            text: (is_failed_or_null || value.is_known()).then(|| text.to_owned()),
             error: error.map(|error| error.at(expr.span)),
-            has_wrong_type: !absent && string.is_err(),
+            has_wrong_type: !is_failed_or_null && string.is_err(),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Follows references through local values, variables and outputs, to the attributes that they select.
 //!
 //! Nothing is evaluated. The search narrows a reference only where the syntax shows which part is used. It needs the
-//! tree that the engine has walked, because that walk decodes the bodies in JSON syntax.
+//! module tree that the engine has already walked, because bodies in JSON syntax are decoded only during that walk.
 //!
 //! A *subject* is the thing that a reference names, and a *selector* is the path to the part of it that is used. For
 //! example, with `local.db = { host = data.a.b.host, password = var.p }`, the expression `local.db.host` uses the
@@ -17,8 +17,8 @@ use ashlar_syntax::{Body, Expr, ExprKind, Literal, ObjectItem, Traversal};
 
 use crate::selector::{self, Key, Selector};
 
-/// The maximum number of distinct selectors for one subject, which bounds the search. Further references to the subject
-/// select all of it.
+/// The maximum number of distinct selectors for one subject, which bounds the search. Beyond it, a reference with a new
+/// selector counts as a use of the whole subject.
 const MAX_SELECTORS: usize = 256;
 
 /// The place where an expression is evaluated.
@@ -62,7 +62,7 @@ struct Pending<'t> {
 }
 
 /// A search through references. The caller adds expressions, takes each [`Use`] that they lead to from
-/// [`Trace::next_use`], and decides whether to [follow](Trace::follow) it. Each is returned once.
+/// [`Trace::next_use`], and decides whether to [follow](Trace::follow) it. Each use is returned once.
 pub(crate) struct Trace<'t> {
     tree: &'t Tree,
     /// The expressions that are not visited yet.
@@ -208,9 +208,10 @@ impl<'t> Trace<'t> {
     /// Passes the selector on to the operands of an expression. An operand is used as a whole unless the syntax shows
     /// which of its parts reach the result.
     ///
-    /// For example, if only `x` is used of `c ? a : b`, then `a.x` and `b.x` are used, and all of `c`.
+    /// For example, `(c ? a : b).x` uses `a.x`, `b.x` and all of `c`.
     fn visit(&mut self, context: &Context<'t>, expr: &'t Expr, selector: Selector) {
-        let after = |prefix: Selector| [prefix, selector.clone()].concat();
+        // In a selector, the key `None` selects every element.
+        let prefixed = |prefix: Selector| [prefix, selector.clone()].concat();
         match &expr.kind {
             ExprKind::Traversal(traversal) => self.visit_traversal(context, traversal, &selector),
             ExprKind::Parens(inner) | ExprKind::Wrap(inner) => self.add(context, inner, selector),
@@ -220,10 +221,10 @@ impl<'t> Trace<'t> {
                 }
             }
             ExprKind::Relative { source, steps } => {
-                self.add(context, source, after(selector::of_steps(steps)));
+                self.add(context, source, prefixed(selector::of_steps(steps)));
             }
             ExprKind::Index { collection, key, .. } => {
-                self.add(context, collection, after(vec![None]));
+                self.add(context, collection, prefixed(vec![None]));
                 self.add_all(context, [&**key]);
             }
             ExprKind::Splat { source, each, .. } => match (&each.kind, self.is_counted(context, source)) {
@@ -276,7 +277,8 @@ impl<'t> Trace<'t> {
         }
     }
 
-    /// Whether the expression is a whole resource with `count`. A splat of any other value may wrap it in a list.
+    /// Whether the expression is a whole resource with `count`, and is therefore known to be a list. A splat wraps any
+    /// value that is not a list in one, so the selector of a splat is known only for such a resource.
     fn is_counted(&self, context: &Context<'t>, expr: &Expr) -> bool {
         let ExprKind::Traversal(traversal) = &expr.kind else {
             return false;
@@ -321,7 +323,8 @@ impl<'t> Trace<'t> {
                 call: call.clone(),
                 output: None,
             },
-            // The iterator of a `dynamic` block looks like a resource.
+            // A reference to the iterator of a `dynamic` block parses like a reference to a resource. Skip it: the
+            // module declares no such resource.
             Subject::Resource(resource) if self.resource(context, resource).is_none() => return,
             subject => subject.clone(),
         };

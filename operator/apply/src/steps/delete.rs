@@ -22,6 +22,7 @@ use crate::state_writer::Effects;
 impl ApplyContext<'_> {
     /// Runs the destroy-time provisioners, has the provider destroy the object, and records the result.
     pub(super) async fn delete(&self, change: &Change) -> StepResult {
+        // With `create_before_destroy`, the create step has already deposed the old object under the key `depose_as`.
         let deposed = match change.action {
             Action::CreateThenDelete => change.depose_as,
             _ => change.deposed,

@@ -26,8 +26,8 @@ pub(crate) fn read(root: &Path) -> Option<Head> {
     if let Some(branch) = commit.strip_prefix("ref: ") {
         let common = git.join(text(&git.join("commondir")).unwrap_or_default());
         let loose = common.join(branch);
-        // A packed branch has no file until its next commit, and Cargo treats a missing input as always modified. The closest
-        // existing directory is then watched instead.
+        // A branch in `packed-refs` has no file of its own until its next commit. Cargo treats a missing input as
+        // always modified, so watch the closest existing directory if the file is missing.
         inputs.extend(loose.ancestors().find(|path| path.exists()).map(Path::to_owned));
         commit = text(&loose).or_else(|| packed(&common, branch))?;
     }

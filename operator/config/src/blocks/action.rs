@@ -94,8 +94,9 @@ pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
         header: block.header,
     };
 
-    // `ActionTrigger` is a released type that has no fields for destroy events or `on_failure`. Their keywords are
-    // appended to `actions` instead, where the methods of the type find them.
+    // `ActionTrigger` is part of the released Rust API, so it cannot get new fields for destroy events or `on_failure`.
+    // Their keyword expressions are appended to `actions` instead. Methods such as `destroy_events` read them from
+    // there.
     for (event, keyword) in events {
         match event.as_trigger_event() {
             Some(event) => trigger.events.push(event),

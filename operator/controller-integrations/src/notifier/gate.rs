@@ -1,6 +1,7 @@
 //! Identifies a plan that awaits approval or is denied, so that the same request or denial is not reported twice. Pure.
 //!
-//! The hashes in this file are stored in records. A change to their inputs would repeat messages after an upgrade.
+//! A Workspace's *record* stores hashes of what was last reported about it. If a new release computed the hashes in
+//! this file from other inputs, they would not match the records, and messages would be repeated after the upgrade.
 
 use ashlar_api::{NotifierEvent, PlanStatus, Reason};
 use ashlar_status::{GateState, ReasonClass, Ruling, StatusView, Veto};
@@ -13,7 +14,8 @@ use super::record::{Record, hash};
 pub(super) enum Gate {
     Closed(StoppedPlan),
     Open,
-    /// The status does not show it, for example while checks are running. The Workspace's record stays unchanged.
+    /// The status does not show whether the plan is stopped, for example while checks are running. The Workspace's
+    /// record stays unchanged.
     Unknown,
 }
 
@@ -26,12 +28,13 @@ pub(super) struct StoppedPlan {
     /// A hash of the plan's digest and, for a denial, of whether a user rejected the plan. Each periodic plan can have
     /// a new digest, even if its changes are the same.
     pub(super) hash: u32,
-    /// A hash of the plan's inputs and changes, without their values. It recognizes the same plan under a new digest.
+    /// A hash of the plan's inputs and changes, without the values of the changed attributes. It identifies the same
+    /// plan under a new digest.
     changes: u32,
     /// A hash of the rules that deny the plan, or of the fact that a user rejected it. Zero if the plan awaits approval.
     denial: u32,
     has_denying_rule: bool,
-    /// Whether a periodic check created the plan.
+    /// Whether a periodic drift check created the plan.
     is_periodic: bool,
 }
 
@@ -43,8 +46,8 @@ impl Gate {
                 Self::Closed(StoppedPlan::awaiting(view, plan, reason))
             }
             (GateState::Vetoed(reason), Some(plan)) => Self::Closed(StoppedPlan::denied(view, plan, reason)),
-            // This includes a plan whose checks are in progress. Their results cause no message until the last one is
-            // known, and neither does a failure of a check that a retry fixes.
+            // This includes a plan whose checks are in progress. No message is sent until every check has a result, so
+            // none is sent for a failed attempt that a retry fixes.
             _ => Self::Unknown,
         }
     }
@@ -84,17 +87,18 @@ impl StoppedPlan {
         }
     }
 
-    /// Whether `record` shows that this request or denial was already reported.
+    /// Whether `record` shows that this request or denial was already reported. `is_chat` is true for Slack and Teams.
     pub(super) fn is_reported(&self, record: &Record, is_chat: bool) -> bool {
         if record.gate == self.hash {
-            // The same plan is reported again if other rules deny it. The record of an earlier release does not name them.
+            // The same plan is reported again if different rules now deny it. In a record from an earlier release,
+            // `gate_denial` is zero, so the rules cannot be compared.
             let has_other_rules = record.gate_denial != 0 && record.gate_denial != self.denial;
             return !(self.has_denying_rule && has_other_rules);
         }
 
-        // The digest is new. A denial of the same changes is not reported again, and neither is a periodic plan with
-        // the same changes in a chat. A Webhook gets each request for approval, because a program that approves plans
-        // needs the digest.
+        // The digest is new, but the changes may be the same. A denial of the same changes is not reported again. A
+        // request for approval is skipped only in a chat, and only for a periodic plan. A Webhook gets every request,
+        // because a program that approves plans needs the new digest.
         let ignores_new_digest = self.event == NotifierEvent::Denied || (is_chat && self.is_periodic);
         ignores_new_digest && record.gate_changes == self.changes && record.gate_denial == self.denial
     }

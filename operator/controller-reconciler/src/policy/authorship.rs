@@ -1,10 +1,12 @@
 //! Tracks who wrote the changes that are not applied yet.
 //!
-//! The admission policy proves only who changed the spec last. Earlier authors are remembered here, so that
-//! another user's edit does not let them approve their own change.
+//! The admission policy proves only who changed the spec last, in the `ashlar.dev/author` annotation. Suppose that
+//! Alice edits the spec and Bob then edits it too. The annotation names only Bob, so Alice could approve her own
+//! change. This module therefore lists all authors in `status.authorship`.
 //!
-//! The list is *incomplete* if an author is unknown, for example because a changed spec has skipped a
-//! generation. `excludeAuthor` then needs one more approval.
+//! The list is *incomplete* if an author is unknown, for example because the spec was edited twice between two
+//! reconciles. An approval requirement with `excludeAuthor` then needs one more approval, because one approver could be
+//! the unknown author.
 
 use ashlar_api::{
     AUTHOR, AUTHOR_TYPE, Approval, AuthorshipStatus, Mode, PlanKind, Standing, Workspace, WorkspaceSpec,
@@ -48,7 +50,8 @@ pub(crate) fn track(
         next.incomplete |= awaits_input || has_unknown_author(workspace, status);
     }
 
-    // The inputs may change with an edit of the spec. Any other change to them has an unknown author.
+    // An edit of the spec explains one new input digest, which `next.inputs` records. If the digest changes again
+    // without another edit, the author of that change is unknown.
     let spec_hash = spec_hash(&workspace.spec, keys);
     if next.spec_hash != spec_hash {
         next.incomplete |= !is_applied && has_unseen_edits(workspace);
@@ -69,7 +72,7 @@ pub(crate) fn track(
         }
     }
 
-    // Remember the pending plan while all of its authors are known.
+    // Remember the pending plan while all of its authors are known. See `authors` for how that is used.
     if let Some(plan) = &status.plan
         && plan.standing == Standing::Pending
         && Some(&*plan.basis.inputs) == inputs
@@ -88,7 +91,8 @@ fn has_unknown_author(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
         || (status.authorship.is_none() && has_earlier_changes(workspace))
 }
 
-/// Updates `status.requesters`. An Operation such as `Taint` causes changes in the plans that follow it.
+/// Updates `status.requesters`, the users whose Operations have edited the state. They count as authors, because an
+/// Operation such as `Taint` causes changes in the plans that follow it.
 pub(crate) fn track_requesters(
     status: &mut WorkspaceStatus,
     record: &StateRecord,
@@ -158,7 +162,8 @@ pub(crate) fn authors(
         };
     }
 
-    // A rotated Secret adds no author to a plan that it leaves unchanged.
+    // The list can become incomplete without affecting the plan, for example when a Secret is rotated. If the plan
+    // still has the digest that it had while the list was complete, all of its authors are known.
     let digest = status.plan.as_ref().map(|plan| &plan.digest);
     let are_editors_known = status.authorship.as_ref().is_some_and(|tracked| {
         let is_attributed = digest.is_some() && tracked.attributed_plan.as_ref() == digest;
@@ -216,8 +221,8 @@ fn has_changed_object(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
     })
 }
 
-/// Whether a Git, OCI or Flux source has other files than in the stored status. The editor of the spec only
-/// selects them.
+/// Whether the files of a Git, OCI or Flux source differ from those in the stored status. The author of such a change
+/// is unknown, because the editor of the spec only selects the source and does not write its files.
 fn has_fetched_changes(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
     if !workspace.spec.source.is_fetched() {
         return false;
@@ -232,7 +237,8 @@ fn has_fetched_changes(workspace: &Workspace, status: &WorkspaceStatus) -> bool 
 /// editor.
 fn has_unseen_edits(workspace: &Workspace) -> bool {
     let seen = workspace.status.as_ref().map_or(0, |status| {
-        // An undecodable spec advances `observedGeneration`, although its author is not recorded.
+        // Prefer the generation in `status.edits`. A spec that cannot be decoded advances `observedGeneration`,
+        // although its author is not recorded.
         let recorded = status.edits.as_ref().map(|edits| edits.generation);
         recorded.unwrap_or(status.observed_generation.max(0))
     });

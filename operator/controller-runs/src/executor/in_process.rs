@@ -140,7 +140,8 @@ impl InProcessExecutor {
         Some(entry.handle.to_run(entry.info.clone()))
     }
 
-    /// Holds the result of a run that another executor could not start.
+    /// Stores `error` as the result of a run whose Job could not be started. No Job exists that could report the
+    /// failure.
     pub(super) fn record_failure(&self, info: RunInfo, error: RunError) {
         let handle = Arc::new(RunHandle::new(info.kind, || {}));
         handle.finish(Err(error).into());

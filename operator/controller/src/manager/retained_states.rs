@@ -1,7 +1,8 @@
 //! Counts the states that no Workspace uses, for the metric `ashlar_retained_states`.
 //!
-//! A count lists the metadata of state Secrets and Workspaces from the API server's cache. It reads specs only in the namespaces
-//! where the owner of a state is gone.
+//! Each count lists the metadata of state Secrets and Workspaces from the API server's cache. A state's *owner* is the
+//! last Workspace that used it. If the owner is gone, another Workspace may still use the state. The specs of
+//! Workspaces show that, so they are read only in the namespaces of such states.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -42,8 +43,9 @@ async fn count(
 ) -> kube::Result<BTreeMap<String, i64>> {
     let mut entries = without_owner(client, scopes, operator_namespace).await?;
 
-    // `moved_from` comes from an annotation, and becomes a label of the metric. It is ignored outside the operator's
-    // namespace, where a tenant could set it to any value.
+    // `moved_from` names the namespace from which the operator moved a state into its own, and becomes a label of the
+    // metric. It comes from an annotation, which a tenant could set to any value. It is therefore trusted only in the
+    // operator's namespace.
     for entry in &mut entries {
         if entry.slot.namespace() != operator_namespace {
             entry.moved_from = None;
@@ -94,8 +96,11 @@ async fn without_owner(
 
 /// Treats a forbidden list as empty.
 ///
-/// That is expected in two cases. The operator loses its permissions in a watched namespace that is deleted, and it may
-/// list the Secrets of its own namespace only if it moves states there.
+/// That is expected in two cases:
+///
+/// - A watched namespace was deleted, together with the operator's permissions in it.
+/// - The operator may not list the Secrets of its own namespace. It has that permission only if it is configured to
+///   move states there.
 fn permitted<T>(list: kube::Result<Vec<T>>) -> kube::Result<Vec<T>> {
     match list {
         Err(kube::Error::Api(status)) if status.code == 403 => Ok(Vec::new()),

@@ -137,7 +137,8 @@ impl Evaluator<'_> {
             StringConversion::Null => Some(invalid("the key is null")),
             StringConversion::Invalid(reason) => Some(invalid(reason)),
             StringConversion::Known(name) if fields.contains_key(key) => {
-                // The keys of a constant are literal source text.
+                // The message must not reveal a sensitive key. An enclosing construct may have removed the key's marks,
+                // so those marks count too. The keys of a constant are literal source text, so they inherit none.
                 let inherited = match self.root {
                     RootNames::Constant => Marks::NONE,
                     _ => self.inherited.get(),

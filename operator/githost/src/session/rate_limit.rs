@@ -16,7 +16,8 @@ pub(super) fn can_be_limit(status: u16) -> bool {
     matches!(status, 403 | 429 | 503)
 }
 
-/// The pause that a response asks for. A successful response does so if it used up the quota. `now` is the host's time.
+/// The pause that a response asks for. Even a successful response asks for one if its request used up the quota. `now`
+/// is the time on the Git host's clock.
 pub(super) fn pause(response: &ApiResponse, now: Timestamp) -> Option<Duration> {
     let number = |name: &str| response.header(name)?.trim().parse::<i64>().ok();
     let until = |name: &str| {

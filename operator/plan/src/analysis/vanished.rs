@@ -1,7 +1,8 @@
 //! Finds stored objects that the refresh reported as missing.
 //!
-//! Applying the plan drops them from the state. Terraform does so silently if there are no other changes. An unattended
-//! run needs approval, because credentials for the wrong account also make objects appear to be missing.
+//! Applying the plan drops those objects from the state. Terraform does so silently if there are no other changes. A
+//! run that no user watches needs approval for it, because credentials for the wrong account also make objects appear
+//! to be missing.
 
 use std::collections::HashMap;
 
@@ -14,7 +15,8 @@ impl Plan {
     /// The managed objects that are in the stored state but not in the refreshed one, sorted by address. In a destroy
     /// plan, a non-empty result may also include moved objects.
     pub fn vanished(&self) -> Vec<(ResourceInstance, Option<DeposedKey>)> {
-        // A refresh adds objects only by importing them, so the counts show whether any is missing.
+        // `previous_state` is the stored state, and `prior_state` is the refreshed one. A refresh adds objects only by
+        // importing them, so the counts show whether any object is missing.
         let imported = self
             .changes
             .iter()
@@ -41,8 +43,8 @@ impl Plan {
         self.wants_apply() || self.removes_output() || !self.vanished().is_empty()
     }
 
-    /// Whether the plan removes a root output. A refresh-only plan that does nothing else is not applyable, but the
-    /// state still needs that change.
+    /// Whether the plan removes a root output. `wants_apply` is false for a refresh-only plan that does nothing else,
+    /// but the output must still be removed from the state.
     fn removes_output(&self) -> bool {
         !self.errored
             && self

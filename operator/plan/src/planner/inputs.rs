@@ -39,7 +39,7 @@ pub struct Inputs<'a> {
     pub state: State,
     /// The user's options.
     pub options: Options,
-    /// The schemas of all its providers, from [`fetch_schemas`].
+    /// The schemas of all providers in the configuration and the state, from [`fetch_schemas`].
     pub schemas: &'a Schemas,
     /// Starts providers.
     pub providers: &'a dyn Providers,

@@ -1,9 +1,12 @@
 //! Obtains the schemas of a run, from the cache or from a provider process.
 //!
 //! A provider's schema can depend on its environment variables, which a tenant (a Workspace) controls. There are
-//! therefore two kinds. `load_schema` normally returns the schema that all runs share. In the operator, it comes from
-//! an *isolated* process, which has none of the tenant's variables or files. `load_in_environment` returns the schema
-//! from a process that has them, and other tenants never see it.
+//! therefore two kinds of schema:
+//!
+//! - `load_schema` normally returns the schema that all runs share. In the operator, it comes from an *isolated*
+//!   process, which has none of the tenant's variables or files.
+//! - `load_in_environment` returns the schema from a process that has the tenant's variables and files. Other tenants
+//!   never see that schema.
 //!
 //! A process that was started for a schema can be left in `spare`, so that the run's next start of that provider needs
 //! no new process.
@@ -63,8 +66,8 @@ impl Plugins {
                 let process = self.start_process(provider, binary, &options, None, None).await?;
                 let schema = process.schema().await?;
 
-                // Keep the process as the spare, unless there already is one. A shared check has no use for a spare, because
-                // it uses only the processes that its group shares.
+                // Keep the process as the spare, unless there already is one. A shared check is a drift check that uses
+                // only processes that it shares with concurrent checks, so it has no use for a spare.
                 if self.purpose.is_shared() || spare.is_some() {
                     process.close().await;
                 } else {
@@ -146,8 +149,9 @@ impl Plugins {
         let fetched = plugin.fetch_schema().await;
         let (loaded, packed) = match fetched {
             Ok(fetched) => fetched,
-            // A provider that combines two SDKs reports an error if the empty environment makes their schemas differ. If the
-            // error came from the provider and not from a failed call, try again with the run's environment.
+            // A provider that is built from two SDKs reports an error if their schemas differ, and the empty
+            // environment can cause that. Try again with the run's environment, but only if the provider itself
+            // reported the error. A diagnostic with a `fault` means that the call failed instead.
             Err(failed) if is_isolated && failed.iter().all(|diag| diag.fault.is_none()) => {
                 plugin.close().await;
                 drop((plugin, request_guard));

@@ -1,8 +1,12 @@
 //! Obtains a process for a run: attaches to a sidecar, starts a binary, or takes one from the pool.
 //!
-//! `Plugins` calls these methods when a run needs a provider. Every new process first waits for an *admission* from the
-//! memory gate, which reserves memory for it. A run uses a pooled process through a `Lease`. In a *shared check*, the
-//! drift checks of several Workspaces use one lease concurrently.
+//! `Plugins` calls these methods when a run needs a provider. They use these terms:
+//!
+//! - An *admission* is the memory gate's permission for a run to use a process. A new process must wait for its
+//!   admission, which reserves memory for it.
+//! - The *pool* keeps processes between runs. A run uses a pooled process through a `Lease`, which is unrelated to the
+//!   Kubernetes kind. `self.warm` is the run's access to the pool, or `None` if processes are not reused.
+//! - A *check* is a drift check. In a *shared check*, the checks of several Workspaces use one lease concurrently.
 
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -135,7 +139,8 @@ impl Plugins {
         Ok(Lease::new(process, warm.pool.clone(), self.purpose.clone()))
     }
 
-    /// Returns the process that concurrent checks use, or `None` if this is no shared check or the process fails to start.
+    /// Returns the process that concurrent checks share. Returns `None` if this run is not a shared check, or if the
+    /// process cannot be started or configured.
     pub(super) async fn join_shared(
         &self,
         provider: &ashlar_addr::Provider,
@@ -154,8 +159,8 @@ impl Plugins {
         self.memory.yield_to_other_runs().await;
         let lease = warm.pool.shared.join(key, obtain).await?;
 
-        // The memory gate must know exactly which runs are active, but the process can outlive this run. The run therefore
-        // holds the admission, and the process does not.
+        // The memory gate uses admissions to determine which runs are active. A shared process can outlive this run, so
+        // its admission would make the run look active for too long. The run therefore holds the admission itself.
         let admission = lease
             .take_admission()
             .unwrap_or_else(|| self.memory.admit_running(&binary.path));
@@ -181,6 +186,8 @@ impl Plugins {
             default_kubeconfig::withhold(&mut options.launch.environment, config.value);
         }
         let loaded = slot.schema().cloned();
+        // The environment was adjusted for this configuration. `UNMATCHED_DIGEST` keeps the pool from offering the
+        // process to another run as an unconfigured one.
         let pooled_as = config.is_some().then_some(UNMATCHED_DIGEST);
         let lease = self.start_lease(warm, provider, binary, &options, loaded, pooled_as);
         let lease = lease.await.ok()?;

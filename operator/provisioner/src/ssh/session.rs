@@ -187,7 +187,8 @@ where
         return Err(ConnectError::Permanent(reason));
     };
     if let Some(key) = &key {
-        // Make a server with several keys present the configured one, or a certificate that it may have signed.
+        // A server can have several host keys. Offer only the algorithms of the configured key, so that the server
+        // presents that key. The configured key can also be that of a CA, so accept host certificates too.
         config.preferred.key = rsa_key::host_key_algorithms(key).into();
         let curves = [EcdsaCurve::NistP256, EcdsaCurve::NistP384, EcdsaCurve::NistP521];
         let ecdsa = curves.map(|curve| Algorithm::Ecdsa { curve });

@@ -39,8 +39,8 @@ pub async fn schemas_of_state(
         load_with(files.clone(), options, &inputs, &mut *resolver, context.sources)
     });
 
-    // There are no variable values here. A provider requirement that is an expression could therefore select a provider
-    // that the configuration does not use, so such a configuration is ignored.
+    // A provider requirement can be an expression that uses variables. Their values are not available here, so the
+    // expression could select the wrong provider. A configuration with such a requirement is therefore ignored.
     let tree = if loaded.provider_expressions.is_empty() {
         loaded.tree
     } else {

@@ -61,8 +61,10 @@ pub(super) fn unzip(mut reader: impl Read + Seek, tree: &mut TreeBuilder) -> Res
     Ok(())
 }
 
-/// Hides the data before the central directory while the archive is being opened. If the `zip` crate rejects the
-/// validated directory, it searches the whole file for another one, which would bypass the checks.
+/// Hides the data before the central directory while the archive is being opened.
+///
+/// `central_directory_start` has validated one central directory. If the `zip` crate rejects that directory, the crate
+/// searches the whole file for another one. A directory found in that way would not have been validated.
 struct MaskedReader<R> {
     inner: R,
     position: u64,

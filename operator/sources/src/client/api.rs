@@ -1,4 +1,4 @@
-//! The public client for REST APIs. It has the address checks, proxies and CA certificates of `http`.
+//! The public client for REST APIs. It uses the same address checks, proxies and CA certificates as the `http` module.
 //!
 //! It never repeats a request or follows a redirect, because a request may have side effects and carry a token.
 
@@ -27,7 +27,7 @@ const DEFAULT_RESPONSE_BYTES: usize = 16 << 20;
 /// many private CAs.
 const MAX_PRIVATE_CLIENTS: usize = 16;
 
-/// Clients with the PEM certificates that they additionally trust, oldest first.
+/// The cached clients, oldest first. Each is paired with the PEM certificates of the private CAs that it trusts.
 type PrivateClients = VecDeque<(Vec<u8>, HttpClient)>;
 
 /// A client for REST APIs. Clones share their connections. It needs a Tokio runtime with I/O and timers.
@@ -86,8 +86,8 @@ impl ApiClient {
             headers: header_map(&request.headers)?,
             method: request.method,
             body: request.body.into(),
-            // This deadline is never reached, because the timeout below expires first. Its error message would wrongly
-            // describe the request as a download.
+            // The error for a missed deadline would wrongly describe the request as a download. The deadline is
+            // therefore set so late that the timeout below always expires first.
             deadline: Instant::now() + 2 * TIMEOUT,
         };
 
@@ -163,7 +163,8 @@ impl ApiRequest {
         self
     }
 
-    /// Omits the URL's path from errors. They never contain its query, user or password.
+    /// Omits the URL's path from errors. Errors never contain the URL's query, user or password, even without this
+    /// option.
     pub fn with_secret_url(mut self) -> Self {
         self.has_secret_url = true;
         self
@@ -191,8 +192,8 @@ impl ApiResponse {
     }
 }
 
-/// Parses a URL, and makes every check that later steps would make. The errors of those steps can quote the URL's path,
-/// which may be a secret.
+/// Parses a URL, and already rejects any URL that sending the request would reject. An error from sending can quote the
+/// URL's path, which may be a secret, whereas this function's error quotes nothing.
 fn parse_url(text: &str) -> Result<Address> {
     let is_uri = |url: Url| url.as_str().parse::<Uri>().is_ok();
     let is_valid = |address: &Address| address.http_url().is_ok_and(is_uri);

@@ -1,9 +1,10 @@
 //! Converts between cached content and the entries of the commit that it was unpacked from.
 //!
-//! The two differ, because unpacking replaces each symbolic link with a copy of its target, and each entry with an
-//! invalid name with a marker file. It records those changes as the content's `substitutions`. A merge and Flux's
-//! filter must work on the committed entries, so [`Blobs::list`] undoes the changes, and [`Blobs::unpack`] makes them
-//! again for the result.
+//! The two differ in two ways. Unpacking replaces a symbolic link with a copy of its target, and it replaces an entry
+//! that has an invalid name with a marker file. It records those changes as the content's `substitutions`.
+//!
+//! Merging commits and filtering files as Flux does must work on the committed entries. [`Blobs::list`] therefore
+//! undoes the substitutions, and [`Blobs::unpack`] makes them again for the merged or filtered result.
 
 use std::{
     collections::BTreeMap,
@@ -34,8 +35,8 @@ pub(super) enum Entry {
     Omitted(String),
 }
 
-/// Finds the cached files of listings by their digest. Each [`Content`] that it lists must outlive it, so that those files
-/// are not evicted.
+/// Maps the digest of each listed file to its location in the cache. Keep each listed [`Content`] alive while this is
+/// in use, because the cache could otherwise evict its files.
 #[derive(Default)]
 pub(super) struct Blobs {
     locations: BTreeMap<String, PathBuf>,

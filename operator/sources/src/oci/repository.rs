@@ -29,7 +29,7 @@ pub(crate) struct Repository<'a> {
     /// `https://HOST/v2/NAME/`
     pub(crate) base: Address,
     name: String,
-    /// The caller's credentials, with which a challenge is answered.
+    /// The caller's credentials, which answer the registry's `WWW-Authenticate` challenge.
     credentials: Credentials,
     /// The credentials that requests currently carry.
     auth: CredentialScope,
@@ -160,7 +160,8 @@ impl<'a> Repository<'a> {
         let scope = format!("repository:{}:pull", self.name);
         let service = service.map(|service| format!("service={}&", encode(service)));
         realm.query = Some(format!("{}scope={}", service.unwrap_or_default(), encode(&scope)));
-        // The registry delegates authentication to this token service, which therefore receives its credentials.
+        // The registry delegates authentication to this token service, so the service receives the credentials that are
+        // meant for the registry.
         let auth = CredentialScope::for_origin(&realm, account);
         let request = Request::get(self.deadline);
         let mut response = self.http.send(&realm, &auth, request).await?.error_for_status()?;

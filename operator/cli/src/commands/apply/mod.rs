@@ -41,7 +41,8 @@ const ACKNOWLEDGED_NOTE: &str =
     "\nThe uncertain changes are acknowledged, and the refreshed state is saved.\n";
 
 pub(crate) async fn run(args: &ApplyArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
-    // With a saved plan, the directory's configuration is not loaded later, so all of its files are checked now.
+    // Opening the session checks the files in `scope`. Without a saved plan, planning loads the other files later. With
+    // a saved plan, nothing loads them later, so all files are checked now.
     let scope = match args.plan {
         Some(_) => Scope::AllFiles,
         None => Scope::BackendFiles,
@@ -81,7 +82,8 @@ pub(crate) async fn run(args: &ApplyArgs, printer: &Printer) -> anyhow::Result<E
         }
     }
 
-    // An empty plan needs no approval. It is still applied, to save the refreshed state.
+    // An empty plan needs no approval, and so no digest, unless there are uncertain changes to acknowledge. It is still
+    // applied, to save the refreshed state.
     let digest = (wants_apply || has_uncertain_changes).then(|| session.digest(&prepared, &recovered));
     if let Some(digest) = &digest {
         printer.result(&format!("\nDigest: {digest}\n"));
@@ -90,14 +92,16 @@ pub(crate) async fn run(args: &ApplyArgs, printer: &Printer) -> anyhow::Result<E
         }
     }
 
-    // Check the files before the apply is recorded as started, so that the plan remains usable if the user restores them.
+    // Check the files that the plan depends on before the apply is recorded as started. If a file has changed, the user
+    // can then restore it and still apply the same plan.
     check_files(&session.workdir.settings, &prepared.plan, &session.workdir.path)
         .map_err(printer.reporter())?;
     if let Some(digest) = &digest {
         acknowledge_uncertain(args, &recovered, &prepared.plan, &store)
             .await
             .map_err(printer.reporter())?;
-        // Record that this plan's apply has started. Later digests cover that record, so the approval is consumed.
+        // Record that this plan's apply has started. That record is an input of every later digest, so no later plan
+        // has the approved digest. This consumes the approval.
         store.begin(digest).await.map_err(printer.reporter())?;
         if !wants_apply {
             // No apply follows, so the state must be saved here.
@@ -223,10 +227,11 @@ async fn create_plan(
     Ok(prepared)
 }
 
-/// Removes the warnings of `check` blocks that the apply evaluates again, so that they are not printed twice. The plan's
-/// copies matter only to a user who reviews it before the apply.
+/// Removes a plan's warnings from `check` blocks, because the apply evaluates those blocks again and would print each
+/// warning a second time. This is for a plan that no user reviews before the apply.
 ///
-/// A refresh-only apply does not read scoped data sources again, so their warnings are retained.
+/// A data source inside a `check` block loses its warnings only if the apply reads it again. A refresh-only apply does
+/// not.
 fn without_check_warnings(diags: Diags, plan: &Plan) -> Diags {
     let repeated_reads: BTreeSet<String> = plan
         .changes
@@ -272,8 +277,9 @@ async fn acknowledge_uncertain(
         return Err(Diag::error("Uncertain changes require manual approval", detail).into());
     }
 
-    // Each outcome describes the object in the stored state, not the refreshed one, because the journal is replayed over the
-    // stored state. Refreshed values and moves are part of the next save.
+    // Each outcome is a journal record, and the journal is replayed over the stored state. An outcome therefore
+    // describes the object in the stored state, not in the refreshed state. The next save stores the refreshed values
+    // and moves.
     let outcomes = recovered.uncertain.iter().map(|intent| {
         let outcome = ashlar_state::outcome_from_state(&recovered.state, &intent.subject)?;
         Ok(Record::Outcome(outcome))

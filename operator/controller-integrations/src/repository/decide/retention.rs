@@ -6,13 +6,14 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::repository::model::{memory::Memory, request::TrackedRequest};
 
-/// How long a pull request remains after everything about it has been reported, or has failed to be.
+/// How long a PullRequest remains after the merge or closing, once reporting to the Git host has succeeded or failed.
 const RETENTION: SignedDuration = SignedDuration::from_hours(24);
-/// How long a merge and its approvals wait for a Workspace, for example during a freeze.
+/// How long a merged PullRequest, with its approvals, waits for a Workspace to act on the merge. A change freeze, for
+/// example, can delay that.
 const MAX_WAIT: SignedDuration = SignedDuration::from_hours(90 * 24);
 
-/// The numbers of the pull requests to delete. Of those that have something to show, the latest `limit`
-/// remain for [`RETENTION`].
+/// The numbers of the pull requests to delete. A fully reported one remains for [`RETENTION`] if it has an outcome or a
+/// comment, and is among the latest `limit` such pull requests.
 pub(super) fn expired(memory: &Memory, limit: usize, now: Timestamp) -> Vec<i64> {
     let requests = memory.requests.values();
     let mut ended: Vec<_> = requests
@@ -27,6 +28,7 @@ pub(super) fn expired(memory: &Memory, limit: usize, now: Timestamp) -> Vec<i64>
         let is_expired = if request.awaits_outcome() {
             age > MAX_WAIT
         } else if !request.report.is_current {
+            // The Git host does not show the final status yet. Give up only if the host has rejected the report.
             age > RETENTION && request.report.problem.is_some()
         } else if has_record(request) {
             visible += 1;
@@ -42,7 +44,8 @@ pub(super) fn expired(memory: &Memory, limit: usize, now: Timestamp) -> Vec<i64>
     expired
 }
 
-/// Whether the object has something to show, or a comment that a reopened pull request would reuse.
+/// Whether the PullRequest records the outcome of the merge for a Workspace, or the ID of a comment that a reopened
+/// pull request would reuse.
 fn has_record(request: &TrackedRequest) -> bool {
     let has_outcome = request
         .status

@@ -6,7 +6,7 @@ use serde::Serialize;
 /// Leaves room for the metadata within etcd's limit of 1.5 MiB.
 const MAX_STATUS_BYTES: usize = 1 << 20;
 
-/// Drops the details of the last entries until the status can be stored.
+/// Drops the details of entries in `status.workspaces`, starting with the last, until the status can be stored.
 pub(crate) fn fit(status: &mut PullRequestStatus) {
     let mut excess = size(status).saturating_sub(MAX_STATUS_BYTES);
     for entry in status.workspaces.iter_mut().rev() {

@@ -1,4 +1,6 @@
 //! Reads the PullRequests of a Workspace. The gate learns about pull requests only from these objects.
+//!
+//! A status is *authentic* if its MAC shows that the operator wrote it for this object.
 
 use ashlar_api::{PullRequest, PullRequestStatus};
 use ashlar_controller_model::previews::pull_request::verified;
@@ -11,7 +13,7 @@ use crate::cluster::{
     watches::index::ObjectKey,
 };
 
-/// What a watch decodes.
+/// The fields of a PullRequest that the operator's watch decodes.
 #[derive(Clone, Debug, Deserialize, Resource)]
 #[resource(inherit = PullRequest)]
 pub struct WatchedPullRequest {
@@ -26,14 +28,16 @@ struct WatchedStatus {
 }
 
 impl WatchedPullRequest {
-    /// The key of the Workspaces to reconcile. Previews change often, and matter to none of them before the merge.
+    /// The index key under which to find the Workspaces that must be reconciled when this PullRequest changes. It is
+    /// `None` unless the pull request is merged, because previews change often and affect no Workspace before the
+    /// merge.
     pub fn readers(&self) -> Option<ObjectKey> {
         let is_merged = self.status.as_ref()?.state.as_deref() == Some("Merged");
         is_merged.then(|| watch_key(&self.namespace().unwrap_or_default()))
     }
 }
 
-/// The authentic PullRequests of a namespace that are relevant, judging by their name and status.
+/// The PullRequests of a namespace that have an authentic status, and whose name and status `is_relevant` accepts.
 pub(crate) async fn read(
     client: &Client,
     namespace: &str,

@@ -5,8 +5,9 @@
 //!
 //! There are three kinds of evidence, which `find` tries in this order:
 //!
-//! - Another state Secret in the namespace is for the Workspace's name.
-//! - A state that no Workspace manages has the same *origin*: its spec would create the same objects.
+//! - Another state Secret in the namespace has the Workspace's name as its suffix, or as the name of its last owner.
+//! - A state that no Workspace manages has the same *origin*, which means the same source and variables. The Workspace
+//!   would therefore create the objects that this state already tracks.
 //! - The Workspace has the annotation [`HAS_STATE`], which the operator sets once a state has real objects.
 
 use ashlar_api::{DeletionPolicy, HAS_STATE, Reason};
@@ -45,8 +46,8 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
         OwnState::WithoutResources
     };
     let has_applied = observed.status.last_applied_plan.is_some();
-    let counts = StateEvidence::Cluster.counts(&RunSettings::of(&workspace.spec), own, has_applied);
-    if !counts || observation.deleting {
+    let is_relevant = StateEvidence::Cluster.counts(&RunSettings::of(&workspace.spec), own, has_applied);
+    if !is_relevant || observation.deleting {
         return Ok(None);
     }
     let Ok(slot) = reference.slot() else {
@@ -55,7 +56,8 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
 
     let mut states = list_states(&context.client, &reference.namespace).await?;
 
-    // An explicit suffix is the user's choice among the states with the same name.
+    // If the user has set the suffix of the state Secret, the user has chosen a state. Another state for the same name
+    // is then not evidence.
     let related = states
         .iter()
         .find(|state| state.is_related(&slot, &reference.name));
@@ -73,7 +75,8 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
     // The remaining candidates are the namespace's other states, including those that were moved to the operator's namespace.
     states.retain(|state| state.moved_from.is_none() && state.slot.secret() != slot.secret());
     if context.options.protects_namespaces {
-        // Other tenants' states are not evidence.
+        // Only the states that were moved from this namespace count. The others belong to other tenants. Here,
+        // `origin()` is a state's former namespace.
         let mut moved = list_states(&context.client, &context.options.operator_namespace).await?;
         moved.retain(|state| state.moved_from.is_some() && state.origin() == reference.namespace);
         states.extend(moved);
@@ -84,7 +87,8 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
     let own_secret = (reference.namespace.clone(), slot.secret());
     states.retain(|state| match StateRecord::parse(state.record.as_deref()).origin {
         Some(origin) => origin == own_origin,
-        // An earlier release recorded only the name.
+        // A state from an earlier release has no recorded origin. It counts if it was moved from the Secret that this
+        // Workspace would use.
         None => state.moved_from.as_ref() == Some(&own_secret),
     });
 
@@ -126,7 +130,7 @@ pub(crate) fn deletion_notice(observed: &Observed) -> Option<Notice> {
     Some(Notice::warning(Reason::ResourcesRetained, message))
 }
 
-/// The first state with objects that no Workspace manages any longer.
+/// The first state that has objects, and that no Workspace manages any longer.
 async fn first_abandoned(
     context: &Context,
     namespace: &str,

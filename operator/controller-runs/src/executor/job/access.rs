@@ -1,7 +1,8 @@
 //! Gives a Job access to the states and plans of its namespace.
 //!
-//! RBAC cannot limit that access to one Workspace's Secrets. Providers receive tokens of the Workspace's ServiceAccount, so
-//! that account must not have it. The access is granted to a separate *storage account* instead.
+//! RBAC cannot limit that access to one Workspace's Secrets. Providers receive tokens of the Workspace's
+//! ServiceAccount, so with that access they could read every Secret in the namespace. The access is therefore granted
+//! to a separate ServiceAccount, the *storage account*.
 
 use std::{fmt::Debug, time::Duration};
 

@@ -12,7 +12,8 @@ use ashlar_controller_model::{
     },
 };
 
-/// The extra files by their path in the source, which is in the directory `top`.
+/// Validates the extra files, and returns them by their path in the source. `top` is the directory that contains the
+/// downloaded source.
 pub(super) fn locate(request: &FetchRequest, top: &Path) -> Result<Bundle, InputError> {
     let mut bundle = Bundle {
         root: request.path.clone(),

@@ -26,12 +26,13 @@ use crate::run::expressions::{calls_of, outside};
 pub(in crate::run) struct Exposure {
     /// The sources of each root output that is not sensitive. An output that is built only from literals has no entry.
     pub(super) outputs: BTreeMap<String, Sources>,
-    /// The secrets without a sensitive mark: those that the plan has read from other Workspaces or passed to providers,
-    /// except ephemeral ones.
+    /// The secrets that have no sensitive mark. These are the secrets that the plan has read from other Workspaces or
+    /// passed to providers. Ephemeral secrets are not included.
     pub(in crate::run) unmarked: Vec<NamedSecret>,
 }
 
-/// What an output refers to, directly or not, outside of the calls of `nonsensitive`.
+/// The sensitive resources and variables that an output refers to, directly or indirectly. References inside a call of
+/// `nonsensitive` do not count.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Sources {
@@ -39,7 +40,8 @@ pub(super) struct Sources {
     pub(super) resources: BTreeSet<String>,
     /// The sensitive variables of the root module.
     pub(super) variables: BTreeSet<String>,
-    /// Whether there is a call of `nonsensitive` on the way. It may publish a secret that has no mark, such as a provider's.
+    /// Whether the output's value passes through a call of `nonsensitive`. The call may publish a secret that has no
+    /// mark, such as a provider's credential.
     pub(super) calls_nonsensitive: bool,
 }
 
@@ -50,7 +52,7 @@ enum Node {
     Local(Module, Arc<str>),
     Output(Module, Arc<str>),
     Resource(ConfigResource),
-    /// Stands for any call of `nonsensitive`, behind which references are not followed.
+    /// Stands for any call of `nonsensitive`. The references in the call's argument are not followed.
     Nonsensitive,
 }
 
@@ -137,11 +139,12 @@ fn sensitive_resources(plan: &Plan) -> BTreeSet<ConfigResource> {
     stored.chain(planned).collect()
 }
 
-/// The nodes whose values can flow into `node`.
+/// The nodes whose values can flow directly into `node`.
 fn sources(node: &Node, tree: &Tree, schemas: &Schemas) -> Option<Vec<Node>> {
     let module = |path: &Module| Some(&tree.members.get(path)?.module);
-    // What a resource's body refers to, and the spans of the calls of `nonsensitive`.
+    // The subjects that a resource's body refers to. It stays empty for other nodes.
     let mut in_body = Vec::new();
+    // The spans of the calls of `nonsensitive`. References inside these spans are skipped.
     let mut published = Vec::new();
     let (path, expressions) = match node {
         Node::Nonsensitive => return None,

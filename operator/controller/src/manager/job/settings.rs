@@ -21,7 +21,8 @@ use crate::manager::{
 const CA_DIRECTORY: &str = "/etc/ssl/ashlar";
 const PROVIDER_DIRECTORY: &str = "/etc/ashlar/providers";
 
-/// Validates the Job settings, and returns a function that reads their current values.
+/// Validates the Job settings, and returns a function that reads their current values. `cluster` is the `cluster` entry
+/// of the kubeconfig that a Job uses.
 pub(in crate::manager) fn source(
     args: &OperatorArgs,
     cluster: Value,

@@ -1,7 +1,8 @@
 //! Visits resources and modules whose instance keys are unknown. Their current objects are refreshed but not removed,
 //! because any of them may still be configured.
 //!
-//! A *placeholder* is the one instance, with a wildcard key, that represents all the unknown instances of a block.
+//! A *placeholder* is the one instance, with a wildcard key, that represents all the unknown instances of a block. To
+//! *defer* a node or a change is to leave it to a later plan.
 //!
 //! Behavior reference: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
 
@@ -39,8 +40,9 @@ impl<'a> PlanWalk<'_, 'a> {
             // A refresh-only apply changes nothing, so it could not expand the call either and must skip it.
             deferrals.defer_node(&Node::Call(module.clone()));
         } else if self.has_objects(module) {
-            // The module's resources are deferred, so another plan is needed anyway. Its outputs are unknown until
-            // then, and deferring them keeps their dependents from being replaced because of those unknown values.
+            // The module's resources are deferred, so another plan is needed anyway. The module's outputs are unknown
+            // until that plan, and an unknown value could force the replacement of a resource that uses it. Deferring
+            // the outputs prevents that.
             let member = engine.tree.members.get(module);
             let outputs = member.into_iter().flat_map(|member| member.module.outputs.keys());
             for name in outputs {
@@ -79,7 +81,8 @@ impl<'a> PlanWalk<'_, 'a> {
         Ok(warnings)
     }
 
-    /// Warns if stored objects may miss a triggered replacement because their keys are unknown.
+    /// Warns if `replace_triggered_by` may fire for a resource that has stored objects. The resource is deferred, and a
+    /// later plan no longer contains the triggering change, so the objects would not be replaced.
     fn trigger_warning(&self, instance: &Instance<'_, '_>, upstream: &Upstream) -> Option<Record> {
         let resource = &instance.address.resource;
         let has_objects = self.state.resources.contains_key(resource)
@@ -111,7 +114,8 @@ impl<'a> PlanWalk<'_, 'a> {
             .resource_schema(&provider.provider, &resource.resource)?;
         let ty = schema.block.ty();
 
-        // There may be no instances, so errors are left to the plan that knows them.
+        // The resource may turn out to have no instances, so errors are ignored here. The later plan that knows the
+        // instances reports them.
         let after = match self.instance(module, address.clone(), context, &Expansion::Unknown) {
             Ok(instance) => {
                 records.extend(self.trigger_warning(&instance, context.upstream));

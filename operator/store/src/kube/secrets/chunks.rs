@@ -159,7 +159,8 @@ impl Chunks {
         Ok(piece)
     }
 
-    /// Deletes the chunks of this group that no manifest in `keep` names. Only a writer of the group's manifests may do this.
+    /// Deletes the chunks of this group that no manifest in `keep` names. The caller must be the writer of the group's
+    /// manifests.
     ///
     /// If the group has no owner, this also removes any owner references from the remaining chunks.
     pub(crate) async fn sweep(&self, keep: &[&Manifest]) -> StoreResult<()> {
@@ -172,8 +173,9 @@ impl Chunks {
     /// Like [`Self::sweep`], for a lock holder that may have been paused for longer than its lock lasts. It must not delete
     /// the chunks that a later holder has written meanwhile.
     ///
-    /// `claimed` is the Secret that stores the manifests, or the state Secret. A later holder claims that Secret before it
-    /// writes a chunk. If this holder's claim is intact after listing, none of the listed chunks belongs to a later holder.
+    /// `claimed` is the Secret that stores the manifests, or the state Secret. A lock holder *claims* that Secret by
+    /// writing its fencing number to it, and does so before it writes any chunk. If this holder's claim is still intact
+    /// after the chunks are listed, none of the listed chunks belongs to a later holder.
     pub(crate) async fn sweep_fenced(&self, keep: &[&Manifest], claimed: &GuardedSecret) -> StoreResult<()> {
         let obsolete = self.obsolete(keep).await?;
         if !obsolete.is_empty() {

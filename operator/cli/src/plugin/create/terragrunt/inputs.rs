@@ -1,9 +1,12 @@
 //! Determines which value each variable gets from `inputs`, variable files and `extra_arguments`.
 //!
 //! This is one step in the conversion of a Terragrunt unit, and `variables` then writes the result into the Workspace.
-//! Each value has a *provenance*, which records where it comes from. A value is *public* if it comes only from
-//! committed files. Any other value may be a secret, so it is *withheld*: the Workspace refers to it, but does not
-//! contain it.
+//! A *unit* is a directory with a Terragrunt configuration. Its *rendered* configuration is the output of `terragrunt
+//! render`, which has the values. Its *trace* has the *provenance* of each value, which records where the value comes
+//! from.
+//!
+//! A value is *public* if it comes only from committed files. Any other value may be a secret, so it is *withheld*: the
+//! Workspace refers to it, but does not contain it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -67,11 +70,11 @@ pub(super) struct Inputs {
     pub(super) values: BTreeMap<String, Input>,
     /// The variables that the Workspace's variable files set.
     pub(super) in_files: BTreeSet<String>,
-    /// The variables that only the caller's environment sets. They can be meant for another module.
+    /// The variables that only a `TF_VAR_` variable in the caller's shell sets. They may be meant for another module.
     pub(super) only_ambient: BTreeSet<String>,
     pub(super) variable_files: Vec<String>,
     pub(super) terraform_workspace: Option<String>,
-    /// Whether the outputs of a dependency can set further variables.
+    /// Whether the outputs of a dependency can set further variables, whose names are not known.
     pub(super) is_open: bool,
 }
 
@@ -112,8 +115,9 @@ impl Inputs {
             .as_ref()
             .is_some_and(|rest| rest.contains(&Origin::Dependency));
 
-        // With real outputs or credentials, Terragrunt can set inputs that it did not render here. Each input that the trace
-        // expects and that is not public is therefore recorded first, so that it is withheld instead of forgotten.
+        // The rendered configuration can lack inputs that Terragrunt would set with real dependency outputs or
+        // credentials. The trace still lists such inputs. Those that are not public are recorded first, so that they
+        // are withheld instead of forgotten.
         for (name, provenance) in &traced.attributes {
             if !provenance.is_public() && !provenance.is_optional {
                 self.set(name, Json::Null, provenance.clone(), Precedence::BelowFiles);
@@ -171,7 +175,8 @@ impl Inputs {
         }
     }
 
-    /// Applies the variable files that Terraform loads without an option. A later file of the same name replaces an earlier one.
+    /// Applies the variable files that Terraform loads without an option. Among files of the same name, the unit's file
+    /// replaces the module's, and a file that Terragrunt adds to the module replaces both.
     fn automatic_files(&mut self, unit: &Unit, workdir: &Workdir) {
         let mut files = BTreeMap::new();
         for checkout in workdir.module.iter().chain([unit.checkout]) {
@@ -193,6 +198,7 @@ impl Inputs {
         }
 
         let mut files: Vec<_> = files.into_iter().collect();
+        // Terraform loads `terraform.tfvars` first, and then the `*.auto.tfvars` files in the order of their names.
         files.sort_by_key(|(name, _)| name.contains(".auto."));
         for (name, (text, visibility)) in files {
             self.assign(&name, &text, visibility);
@@ -283,8 +289,9 @@ impl Inputs {
         }
     }
 
-    /// Applies a variable file that an option names, and adds it to the Workspace if it is public. A relative path starts at
-    /// the module. Returns false if the file is unavailable.
+    /// Applies a variable file that an option names, and adds it to the Workspace if it is public. A relative path
+    /// starts at the module. `name_provenance` is the provenance of the path, not of the file's content. Returns false
+    /// if the file is unavailable.
     fn variable_file(
         &mut self,
         unit: &Unit,

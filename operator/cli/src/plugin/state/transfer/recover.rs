@@ -74,7 +74,8 @@ async fn select(client: &Client, args: &Args) -> anyhow::Result<Vec<Workspace>> 
     Ok(workspaces)
 }
 
-/// With `--all`, skips a Workspace that has a state or is a trial. A trial only plans against the module's backend.
+/// Recovers one Workspace. With `--all`, it skips a Workspace that already has a state. It also skips a *trial*: a
+/// Workspace in `PlanOnly` mode that reads its state from the module's backend.
 async fn recover(transfer: &Transfer<'_>, name: &str, args: &Args) -> anyhow::Result<()> {
     let workspace = transfer.workspace(name).await?;
     let is_named = !args.all;
@@ -118,7 +119,7 @@ async fn recover(transfer: &Transfer<'_>, name: &str, args: &Args) -> anyhow::Re
     Ok(())
 }
 
-/// Returns each name once, after those of its dependencies, because a Workspace's inputs can include their outputs.
+/// Returns the name of each Workspace once. A Workspace comes after its dependencies, because it can use their outputs.
 fn dependencies_first(mut remaining: Vec<Workspace>, namespace: &str) -> Vec<String> {
     let mut names = Vec::new();
     while let Some(first) = remaining.first() {

@@ -2,16 +2,17 @@
 //!
 //! A digest identifies one plan, but a user's decision must also apply to later plans. A rejection, a cancellation or a
 //! state edit therefore leaves a *hold* on pairs of an action and an address, such as the deletion of
-//! `aws_instance.web`. The gate asks for approval of every plan that contains a held pair. A plan also begins a hold
-//! itself if objects or files are missing for a reason that no user intended. An address can be a *pattern* that ends
-//! in `*`.
+//! `aws_instance.web`. The address can be a *pattern* that ends in `*`. The gate asks for approval of every plan that
+//! contains a held pair. A plan can also begin a hold without a user's decision, if it finds objects or files missing
+//! unexpectedly.
 //!
-//! The gate reads `status.holds`. A run copies the holds to the state, where they outlive the status. The
-//! copy with the higher version is the newer one. An Operation's hold is stored before its edit.
+//! The gate reads `status.holds`. A run copies the holds to the state, so that they survive the loss of the status.
+//! Both copies have a version, and the copy with the higher version is the newer one. An Operation stores its hold
+//! before it edits the state.
 //!
-//! `status.unappliedPlans` has the changes of recent plans, because a user can reject a plan after it was replaced.
-//! These lists shrink in the same way as holds do, so that a rejection has the same effect whenever the operator learns
-//! of it.
+//! A hold *shrinks* when it loses pairs, for example because they were applied. A user can reject a plan after a newer
+//! plan has replaced it, so `status.unappliedPlans` lists the changes of recent plans. These lists shrink in the same
+//! way as holds do. A rejection therefore has the same effect whether the operator learns of it early or late.
 //!
 //! | Module | Subject |
 //! |---|---|
@@ -26,9 +27,9 @@
 //!
 //! # Invariants
 //!
-//! - A hold ends only when its change is applied, a complete plan lacks it (except for a rejected preview),
-//!   or a user requests that change.
-//! - An apply that may predate the merge of a rejected preview does not shrink its hold.
+//! - A hold ends only when its change is applied, a complete plan lacks that change, or a user requests that change.
+//! - The hold of a rejected preview does not end because a plan lacks its change. Every plan lacks it until the merge.
+//! - The hold of a rejected preview does not shrink through an apply that may have begun before the merge.
 //! - A hold follows a moved object.
 //! - A size limit makes a hold broader, never narrower.
 //! - The status records a cancellation before the run is stopped.
@@ -90,9 +91,9 @@ pub(crate) fn update(
 
     let before = merge_stored_copy(status, &stored.record, run);
 
-    // When the holds of newly rejected previews are added depends on the run. With a plan, they are added before its
-    // result, so that they follow the objects that it moves. With an apply, they are added after its result, because an
-    // apply that began before the rejection must not end them.
+    // The holds of newly rejected previews are added either before or after the run's result is merged:
+    // - Before the result of a plan, so that the holds follow the objects that the plan moves.
+    // - After the result of an apply, because an apply that began before the rejection must not end the holds.
     let mut new_preview_holds = previews::new_holds(status, on_previews);
     let is_apply = run.is_some_and(|run| matches!(run.info.kind, RunKind::Apply(_)));
     if !is_apply {
@@ -106,8 +107,8 @@ pub(crate) fn update(
     if let Some(run) = run {
         end::merge_result(status, run, &merged.progress, now);
     }
-    // `append` empties its argument, so the holds are added here only if they were not added above.
     previews::release_applied(status, &merged.progress);
+    // `append` empties its argument, so the holds are added here only if they were not added above.
     status.holds.append(&mut new_preview_holds);
 
     // Apply the decisions of users.
@@ -118,12 +119,13 @@ pub(crate) fn update(
     begin::rejections(status, reviews, now);
     previews::hold_unpreviewed(status, merged, now);
 
-    // Hold what can follow from the writes of another tool.
+    // If another tool has written the state, hold the changes that its writes can cause in later plans.
     if stored.is_edited {
         state_edits::hold_external(status, now);
     }
     if stored.is_adopting {
-        // The configuration may lack files that the other tool saw. The first complete plan narrows the hold.
+        // The configuration may lack files that the other tool saw, and a plan would delete the resources of those
+        // files. All deletions are therefore held, until the first complete plan narrows the hold.
         let deletions = change_set::all(&[change_set::DELETE]);
         begin::add(status, begin::new(Reason::StateAdopted, None, &deletions, now));
     }
@@ -138,14 +140,16 @@ pub(crate) fn update(
     }
 }
 
-/// Adopts the state's copy of the holds, if it can have any that the status lacks.
+/// Merges the state's copy of the holds into the status, if that copy can have holds that the status lacks.
 ///
-/// Returns the holds that `status.holdsVersion` now stands for. Any difference from them is a new version.
+/// Returns the holds that belong to the resulting `status.holdsVersion`. If the holds differ from these at the end of
+/// the update, they get a new version.
 fn merge_stored_copy(status: &mut WorkspaceStatus, record: &StateRecord, run: Option<&Run>) -> Vec<Hold> {
     let stored_version = record.holds_version.unwrap_or_default();
     let is_newer = stored_version > status.holds_version;
     let has_diverged = stored_version == status.holds_version && record.holds != status.holds;
-    // The run of an Operation stores its hold while the status continues to change.
+    // The run of an Operation adds its hold to the state's copy while the status continues to change. That copy can
+    // therefore have a new hold although its version is lower.
     let has_operation = run.is_some_and(|run| run.info.kind == RunKind::Apply(PlanKind::Operation));
     let may_have_other_holds = is_newer || has_diverged || (has_operation && stored_version > 0);
     if !may_have_other_holds {
@@ -161,8 +165,8 @@ fn merge_stored_copy(status: &mut WorkspaceStatus, record: &StateRecord, run: Op
     record.holds.clone()
 }
 
-/// The holds that the Workspace would have if a preview's `plan` became its own. Only decisions of users
-/// differ from the current ones.
+/// The holds that the Workspace would have if a preview's `plan` became its own. They are the current holds, updated
+/// only for the decisions of users.
 pub(crate) fn after_merge(
     workspace: &Workspace,
     plan: Option<PendingPlan<'_>>,
@@ -204,7 +208,8 @@ pub(crate) fn overlapping(
 
     let mut overlapping = Vec::new();
     for hold in holds.iter().filter(|hold| hold.is_enforced(safeguards)) {
-        // An Operation changes no object, and can be the remedy for another writer.
+        // This hold means that another tool has written the backend. It does not stop an Operation, which changes no
+        // infrastructure and can be the way to resolve that conflict.
         if plan.kind == PlanKind::Operation && backend::is_backend_change(hold) {
             continue;
         }

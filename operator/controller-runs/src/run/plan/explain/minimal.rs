@@ -1,11 +1,15 @@
 //! Tries a *minimal refresh*: a plan that reads only the objects that it changes or refers to.
 //!
-//! The reconciler permits the attempt. The engine then plans each instance from the state, and reads those that
-//! change and those that they refer to. The option enters neither the plan nor its digest.
+//! The reconciler permits the attempt. The engine then plans each instance from the state. It reads only the objects
+//! that would change, and the objects that those changes refer to. Neither the plan nor its digest records the kind of
+//! refresh.
 //!
-//! The attempt is discarded if anything suggests that the state is outdated. Drift, lost objects and lost files
-//! are therefore always explained from a full refresh. A run that discards its attempt can read an object three
-//! times or more.
+//! The attempt is discarded if anything suggests that the state is outdated, and the run then plans with a full
+//! refresh. Drift, lost objects and lost files are therefore always explained from a full refresh. Such a run can read
+//! an object three times or more.
+//!
+//! In this file, `earlier` is the *baseline*: the facts that earlier runs recorded about the state, such as known drift
+//! and hashes of the providers' arguments.
 
 use std::{
     collections::BTreeMap,
@@ -40,19 +44,21 @@ use crate::run::{
     },
 };
 
-/// After this many consecutive changes of the providers' arguments, an attempt is expected to be discarded.
+/// If the providers' arguments have changed in this many consecutive plans, they are expected to change in every plan.
+/// Each attempt would then be discarded, so none is made.
 const LASTING_CHANGES: u8 = 2;
 
 /// The next value of [`Baseline::argument_changes`].
 pub(super) fn count_argument_changes(created: &Created, earlier: &Baseline) -> Option<u8> {
+    // The hashes cannot show whether such an argument has changed, so every attempt would be discarded.
     if has_ephemeral_results(created) {
         return Some(LASTING_CHANGES);
     }
 
     let previous = &earlier.provider_arguments;
     let has_changed = !previous.is_empty() && !is_unchanged(&created.argument_hashes, previous);
-    // Count only the changes that can recur by themselves. If no data source supplies an argument, only an edit can have
-    // changed it.
+    // Count only the changes that can recur without an edit. That requires a *supplier*: a data source or ephemeral
+    // resource to which an argument refers.
     if !has_changed || !created.provenance.origins.has_suppliers() {
         return None;
     }
@@ -118,7 +124,7 @@ pub(super) async fn attempt(
     Ok(None)
 }
 
-/// Why a full refresh is needed although the engine has found no outdated object, if it is.
+/// A reason to use a full refresh although the engine has found no outdated object, or `None` if the plan is usable.
 fn reason_to_discard(
     session: &RunSession,
     created: &Created,
@@ -136,8 +142,8 @@ fn reason_to_discard(
     }
 }
 
-/// Says why the engine found the state outdated. The discarded plan lacks the reads that followed the engine's last walk,
-/// so it does not always show the object.
+/// Says why the engine found the state outdated. The engine can read further objects after it last walked the graph,
+/// and the discarded plan lacks those results. If the plan does not show the outdated object, the text is generic.
 fn describe_outdated(Created { plan, schemas, .. }: &Created) -> String {
     match plan.relevant_drift(schemas).first() {
         Some(drifted) if drifted.attributes.is_empty() => format!("{} is missing", drifted.address),
@@ -146,8 +152,9 @@ fn describe_outdated(Created { plan, schemas, .. }: &Created) -> String {
     }
 }
 
-/// Whether the state is the one that the latest plan or its apply has left, and the baseline describes it.
+/// Whether the stored state is unchanged since the latest plan or its apply, and the baseline describes it completely.
 fn is_state_known(permit: &MinimalRefresh, stored: &Recovered, earlier: &Baseline) -> bool {
+    // Only the state is compared here, so the hashes of the inputs and references are copied from the permit.
     let mut basis = plan_basis(&permit.basis.inputs, stored);
     basis.references.clone_from(&permit.basis.references);
     basis == permit.basis
@@ -189,8 +196,8 @@ fn is_unchanged(current: &BTreeMap<String, String>, earlier: &BTreeMap<String, S
         .all(|config| comparison.difference(config) == Difference::None)
 }
 
-/// Whether a provider has an argument whose change the hashes would miss. They cover ephemeral variables, but neither
-/// unknown values nor the results of ephemeral resources.
+/// Whether a provider has an argument that could change without changing `argument_hashes`. Those hashes cover
+/// ephemeral variables, but neither unknown values nor the results of ephemeral resources.
 fn has_unhashed_arguments(created: &Created) -> bool {
     !created.provider_arguments.values().all(Value::is_wholly_known) || has_ephemeral_results(created)
 }

@@ -1,8 +1,11 @@
-//! Masks the arguments of a provider that may be credentials, although neither a mark nor its schema says so.
-//! Pure.
+//! Masks the arguments of a provider that may be credentials, although neither their values nor the provider's schema
+//! mark them as sensitive. Pure.
 //!
 //! The review of a plan lists each provider's arguments for the approver (`review::input_changes`). This module decides
 //! what that list shows. For example, it hides the password in a database URL, but not the host.
+//!
+//! A *part* is one setting within an argument's text, such as that password or host. A text that is not split into
+//! settings is a single part.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +16,11 @@ use ashlar_destination::{Argument, Kind, of_arguments};
 use ashlar_provenance::{Block, Origins};
 use ashlar_value::{Data, Value};
 
-/// A shorter part of a URL or document, such as `sslmode=require`, is no token.
+/// A part of a URL or document that is shorter than this is assumed not to be a token. An example is the `require` of
+/// `sslmode=require`.
 const MIN_TOKEN_BYTES: usize = 12;
 
-/// For each text with a hidden part, the text to show instead. `None` if all of it is hidden.
+/// Maps each text that has a hidden part to the text to show instead, or to `None` if the whole text is hidden.
 pub(crate) struct HiddenArguments(BTreeMap<String, Option<String>>);
 
 impl HiddenArguments {
@@ -48,7 +52,8 @@ impl HiddenArguments {
         Self(hidden)
     }
 
-    /// An unmarked value for display, without hidden parts and null attributes. `None` if all of it is hidden.
+    /// Prepares a value without marks for display: masks its hidden parts and omits its null attributes. Returns `None`
+    /// if the whole value is hidden.
     pub(crate) fn mask(&self, value: &Value) -> Option<Value> {
         let inner = |part: &Value| self.mask(part).unwrap_or_else(|| Value::string(REDACTED));
         Some(match value.data() {
@@ -66,7 +71,8 @@ impl HiddenArguments {
     }
 }
 
-/// The parts of a computed argument that may be credentials, because no name explains them.
+/// The parts whose names do not reveal their purpose, in an argument that comes from a resource or data source. Such
+/// parts may be credentials.
 fn unexplained_parts(argument: &Argument) -> Vec<&str> {
     let (Some(text), Some(parts)) = (&argument.text, &argument.parts) else {
         return Vec::new();
@@ -76,7 +82,8 @@ fn unexplained_parts(argument: &Argument) -> Vec<&str> {
         .filter(|part| part.kind == Kind::Other)
         .map(|part| &*part.text);
 
-    // A reviewer needs to see a location. Any other text is hidden as a whole.
+    // A reviewer needs to see a location, such as a host or region. In a text that has one, only the long unexplained
+    // parts are hidden. Any other text with an unexplained part is hidden as a whole.
     if parts.iter().any(|part| part.kind == Kind::Location) {
         unexplained.filter(|part| part.len() >= MIN_TOKEN_BYTES).collect()
     } else if unexplained.next().is_some() {

@@ -1,6 +1,8 @@
-//! Creates and prunes Plan objects. The run does this itself, so that no values pass through its result.
+//! Creates and prunes Plan objects. The run does this instead of the reconciler, so that the run's result contains none
+//! of the plan's values.
 //!
-//! A large diff is split into *parts*, one Plan object each, whose names start with the name of the diff.
+//! A Plan object holds a plan's masked diff. A large diff is split into *parts*, one Plan object each, whose names
+//! start with the name of the diff.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -39,7 +41,8 @@ fn api(session: &RunSession) -> Api<Plan> {
     Api::namespaced(session.client().clone(), &session.workspace.namespace)
 }
 
-/// Adds the changed inputs to `plan`, and publishes its review and changes.
+/// Records the names of the changed inputs in `plan`. Then publishes the diff, which consists of `review` followed by
+/// the rendered changes.
 pub(crate) async fn submit(
     session: &RunSession,
     plan: &mut PlanStatus,
@@ -88,8 +91,8 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
         }
 
         if let Err(error) = ensure(&api(session), &object).await {
-            // Delete the parts created so far, so that they do not displace a complete diff. Pruning removes
-            // the rest.
+            // Delete the parts created so far. Otherwise, this incomplete diff would count against the retention limit
+            // and displace a complete one. A later pruning removes any part that cannot be deleted now.
             for created in reference.names().take_while(|created| *created != name) {
                 let _ = api(session).delete(&created, &DeleteParams::default()).await;
             }
@@ -100,7 +103,10 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
 }
 
 /// Creates a Plan object, unless an equal one exists. A Plan is immutable, so an existing object with other content is
-/// deleted first. So is one that has an owner while `object` has none.
+/// deleted first.
+///
+/// `object` has no owner if the Workspace is being deleted. An existing object that has an owner is then replaced too,
+/// because garbage collection could remove it before the destroy has ended.
 async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
     match api.create(&post_params(), object).await {
         // A full quota is reported as `FORBIDDEN` even if the object exists, so look for the object in both cases.
@@ -122,8 +128,8 @@ async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
     api.create(&post_params(), object).await.map(drop)
 }
 
-/// Deletes the diffs that `spec.history` does not retain, but never the `current` one. A PullRequest prunes
-/// its own diffs.
+/// Deletes the diffs that `spec.history` does not retain, but never the `current` one. It does nothing in a preview,
+/// whose diffs are pruned through their PullRequest, or if the Workspace has no earlier plan.
 async fn prune(session: &RunSession, current: Option<&PlanRef>) {
     if !session.history.is_empty
         && session.preview.is_none()
@@ -163,9 +169,9 @@ async fn try_prune(session: &RunSession, current: Option<&PlanRef>) -> kube::Res
 }
 
 /// The names of the diffs of the latest applies, whatever their outcome.
-async fn applied_diffs(session: &RunSession, own: &ListParams) -> kube::Result<Vec<String>> {
+async fn applied_diffs(session: &RunSession, of_workspace: &ListParams) -> kube::Result<Vec<String>> {
     let api = Api::<Run>::namespaced(session.client().clone(), &session.workspace.namespace);
-    let mut runs = match api.list(own).await {
+    let mut runs = match api.list(of_workspace).await {
         // The Run CRD is optional.
         Err(kube::Error::Api(status)) if status.code == NOT_FOUND => Vec::new(),
         result => result?.items,

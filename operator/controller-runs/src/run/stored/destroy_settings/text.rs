@@ -1,8 +1,11 @@
 //! Finds destroy settings in the text of a configuration that does not load. Pure.
 //!
 //! A *destroy setting* is one of [`SETTINGS`]. If a Workspace with an invalid source is deleted, the destroy uses the
-//! last applied configuration, and must stop if the source has added such a setting since then. The module tree of an
-//! invalid source is incomplete, so this module searches its lines for *mentions* of the settings instead.
+//! last applied configuration. That configuration lacks any setting that the source has added since, so the destroy
+//! must stop if there is one.
+//!
+//! The module tree of an invalid source is incomplete, so this module searches the text line by line instead. Each
+//! occurrence of a setting is a *mention*.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,8 +20,9 @@ pub(super) const SETTINGS: [&str; 4] = [PREVENTS_DESTROY, SKIPS_DESTROY, "before
 
 /// Identifies each mention of a setting in `files`, and in the local modules that they seem to call.
 ///
-/// An identifier depends only on the directory and the block's address, so an unrelated edit does not change it.
-/// The lines of a JSON file do not show that address, so a hash of the whole file is used instead.
+/// An identifier depends only on the setting, the directory, the block's address and a counter within the block. An
+/// unrelated edit therefore does not change it. The lines of a JSON file do not show the block's address, so a hash of
+/// the whole file takes the place of the address.
 pub(in crate::run) fn mentions(bundle: &Bundle, mut files: Files, dialect: Dialect) -> BTreeSet<String> {
     let directory_of = |name: &str| clean(name.rsplit_once('/').map_or(".", |(directory, _)| directory));
     let mut directories: BTreeSet<_> = files.iter().map(|(name, _)| directory_of(name)).collect();
@@ -65,8 +69,8 @@ pub(in crate::run) fn mentions(bundle: &Bundle, mut files: Files, dialect: Diale
     ids
 }
 
-/// The setting that `id` stands for, if it is one of the [`mentions`]. Those have the form `SETTING:HASH`, whereas the
-/// identifiers from a configuration that loads are only a hash.
+/// The setting that `id` stands for, or `None` if `id` does not come from [`mentions`]. The identifier of a mention has
+/// the form `SETTING:HASH`, whereas an identifier from a configuration that loads is only a hash.
 pub(in crate::run) fn setting(id: &str) -> Option<&'static str> {
     SETTINGS.into_iter().find(|setting| id.starts_with(setting))
 }
@@ -76,7 +80,8 @@ fn words(line: &str) -> Vec<&str> {
     line.split(is_separator).filter(|word| !word.is_empty()).collect()
 }
 
-/// Updates the address of the current block for a line with these words. A `removed` block takes it from its `from`.
+/// Updates `block`, the address of the current block, for a line with these words. A `removed` block has no labels, so
+/// its address is empty until the line with its `from` argument.
 fn track_block(block: &mut String, words: &[&str]) {
     match words {
         ["from", address @ ..] if block.is_empty() => *block = address.join("."),

@@ -1,11 +1,13 @@
 //! Writes a history entry. The writer can be paused between any two requests, and lose its lock to a *successor* meanwhile.
 //!
-//! A successor claims the state Secret before it reads the history. A write therefore has these steps:
+//! An *entry* is a Secret that holds an earlier version of the state. A lock holder *claims* the state Secret by
+//! writing its fencing number to it, and that number increases with each holder. A successor claims the state Secret
+//! before it reads the history. A write therefore has these steps:
 //!
 //! 1. Read the entry's resource version.
 //! 2. Check that the state Secret is still claimed by this writer.
 //! 3. Write the entry, on the condition that it still has that version. This fails if a successor has written it since.
-//! 4. Check the claim again, because a creation has no version on which it could be conditional.
+//! 4. Check the claim again. A new entry has no resource version, so step 3 cannot detect a successor in that case.
 
 use ::kube::ResourceExt;
 use k8s_openapi::api::core::v1::Secret;
@@ -39,7 +41,8 @@ impl History {
 
         let mut secret = new_secret(&entry.name, None, KEY, value);
         secret.labels_mut().extend(self.labels());
-        // This also changes the resource version if the content is the same.
+        // Each holder writes a different fencing number, so its write changes the resource version even if the rest of
+        // the entry is the same. Step 3 relies on that.
         annotate(&mut secret, FENCE, claimed.fence());
         annotate(&mut secret, DESCRIPTION, serde_json::json!(entry.state));
         if let Some(purpose) = &entry.purpose {
@@ -50,7 +53,7 @@ impl History {
         }
 
         if let Err(error) = self.store(&entry.name, secret, claimed).await {
-            // After a transient error, the write may still succeed.
+            // After a transient error, the API server may still store the write, so it is not rolled back.
             if !error.is_transient()
                 && let Err(error) = self.roll_back(entry, manifest.as_ref(), claimed).await
             {
@@ -98,8 +101,8 @@ impl History {
         let object = self.slot.describe("Secret", name);
         let current = with_retries(Verb::Read, &object, || self.api.get_metadata_opt(name)).await?;
 
-        // If the entry has this writer's fencing number, the write was stored although it failed. It stays if it replaced an
-        // earlier entry or if a successor can read it.
+        // If the entry has this writer's fencing number, the API server stored the write although an error was
+        // reported. The entry then stays if it replaced an earlier entry, or if a successor can read it.
         if let Some(own) = current.filter(|current| current.annotations().get(FENCE) == Some(&fence)) {
             let was_replaced = entry.resource_version.is_some();
             if was_replaced || self.is_usable(name).await? {
