@@ -40,6 +40,7 @@ pub async fn create(
         ..spec
     };
 
+    // The role that the error message recommends if the request is denied.
     let role = match spec.ty {
         OperationType::ForceUnlock | OperationType::RestoreState | OperationType::Recover => "state-admin",
         OperationType::Preview => "approver",
@@ -69,7 +70,8 @@ pub async fn create(
         .context("Failed to create the Operation")
 }
 
-/// Makes a denial of the verb `preview` name the role that grants it.
+/// Corrects the message with which the admission policy denies a `Preview` Operation. The policy names the role
+/// `state-admin`, but only `approver` grants that permission.
 fn correct_preview_role(mut error: kube::Error) -> kube::Error {
     if let kube::Error::Api(status) = &mut error
         && let Some(corrected) = preview_role::correct(&status.message)

@@ -52,8 +52,8 @@ fn string_element(text: &str) -> Option<(usize, usize)> {
     match text.as_bytes() {
         [b'"' | 0..0x20, ..] => None,
         [b'\\', b'"' | b'\\', ..] => Some((2, 2)),
-        // A backslash is one column. So is an ASCII character that another ASCII character follows, because no combining
-        // mark extends it. This avoids the slower search for the end of a grapheme cluster.
+        // A backslash is one column. If the first two characters are ASCII, no combining mark extends the first, so it
+        // is one column too. This avoids the slower search for the end of a grapheme cluster.
         [b'\\', ..] | [0..0x80, 0..0x80, ..] => Some((1, 1)),
         _ => text.graphemes(true).next().map(|cluster| (cluster.len(), 1)),
     }
@@ -134,8 +134,9 @@ fn parse_code_unit(token: &str, at: usize) -> Result<u16, usize> {
     Ok(unit)
 }
 
-/// Locates a byte offset in a line of JSON. Returns the number of escaped line breaks that precede it in its string, which
-/// count as further lines, and the 1-based column.
+/// Locates a byte offset in a line of JSON. Returns the number of lines to add, and the 1-based column.
+///
+/// If the offset is inside a string, each escaped line break (`\n`) before it in that string adds one line.
 pub(crate) fn locate(line: &str, offset: usize) -> (usize, usize) {
     let bytes = line.as_bytes();
     let mut at = 0;

@@ -1,9 +1,11 @@
-//! Partitions the entries of a diff into groups.
+//! Partitions the entries of a diff into *groups*, each of which a reviewer sees as one change.
 //!
-//! An *entry* is the change of one object, and its [facts](crate::facts) are the headings and changed attributes in its
-//! diff. Entries with equal facts are one *variant*. Variants that differ only in values are one *family*, and a
-//! *cluster* is the part of a family that is shown together. An *outlier* is a small group whose block has a much
-//! larger one.
+//! - An *entry* is the change of one object. Its [facts](crate::facts) are the headings and changed attributes in its
+//!   diff.
+//! - A *variant* is a set of entries with equal facts.
+//! - A *family* is a set of variants that change the same attributes, and differ only in values.
+//! - A *cluster* is a set of variants of one family that becomes one group.
+//! - An *outlier* is a group that is much smaller than the largest group of its resource block.
 //!
 //! The entries of each block and action are sorted into [variants](crate::variants). Each cluster of variants is then
 //! described as a [`Group`], and the groups are compared to find the outliers.
@@ -25,10 +27,10 @@ use crate::{
     variants::{Cluster, Families, Similar},
 };
 
-/// The length up to which a list is read in full. A plan with no more entries than this has no overview, and with no more
-/// variants than this, similar changes are not combined.
+/// The longest list that a reviewer is expected to read in full. A plan gets an overview only if it has more entries
+/// than this. Similar changes are combined only if the plan has more variants than this.
 pub(crate) const SHORT_LIST: usize = 10;
-/// Parts of headings, and the reasons that they give.
+/// Each text that a heading can contain, with the value of `Group::reason` that it implies.
 const REASONS: [(&str, &str); 3] = [
     ("# is tainted", "tainted"),
     (", as requested", "requested"),
@@ -78,7 +80,10 @@ impl Diff<'_> {
         drafts
     }
 
-    /// The members of the groups that the block would have without the old values that become unknown.
+    /// Groups the block's entries a second time, by outcome, and returns the members of each group.
+    ///
+    /// The *outcome* of a fact omits an old value if the new value is unknown. For example,
+    /// `id = "a" -> (known after apply)` and `id = "b" -> (known after apply)` have the same outcome.
     fn members_by_outcome(&self, block: &str, families: &Families, similar: Similar) -> Vec<Vec<usize>> {
         let mut outcomes = Families::default();
         for variant in families.variants() {
@@ -157,13 +162,14 @@ fn describe(cluster: &Cluster<'_>, entry: &Entry, facts: Vec<Fact>) -> Draft {
     group.fingerprint = fingerprint::of(fingerprints.as_flattened());
     group.outcome = fingerprint::of(outcomes.as_flattened());
 
-    // The diff of an Operation has only a heading.
+    // The diff of a state edit can consist of only a heading. It then shows no values, so it counts as masked.
     let has_no_values = entry.cause == Some(ChangeCause::StateEdit) && facts.len() == 1;
     group.is_masked = has_no_values || facts.iter().any(|fact| fact.is_masked);
     group.reason = reason(entry, &facts);
 
     if entry.action.has_two_sides() {
         let mut attributes: Vec<&Fact> = facts.iter().filter(|fact| fact.kind == Kind::Attribute).collect();
+        // List the attributes that become unknown last.
         attributes.sort_by_key(|fact| fact.text.ends_with(UNKNOWN));
         group.forces = names(attributes.iter().copied().filter(|fact| fact.forces));
         group.attributes = names(attributes);
@@ -215,7 +221,8 @@ fn split_shared(cluster: &Cluster<'_>, facts: Vec<Fact>) -> (Vec<Fact>, Vec<Fact
             continue;
         }
 
-        // The JSON facts come last. One is listed as varying only if no fact from the text has already named its attribute.
+        // A JSON fact comes from the plan's JSON instead of the diff's text, and follows all facts from the text. It is
+        // listed only if its top-level attribute is not listed as varying yet.
         let is_new_root = varying_roots.insert(fact.root().to_owned());
         if is_shown || is_new_root {
             varying.push(fact);

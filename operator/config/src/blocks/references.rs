@@ -47,7 +47,8 @@ fn dependency(traversal: Traversal) -> Result<DependsOn, Diags> {
     })
 }
 
-/// Returns the provider configuration of a block, and its `provider` argument if that is valid.
+/// Returns the provider configuration of a block, and its `provider` argument if that is valid. Without a valid
+/// argument, the resource type implies the configuration.
 pub(super) fn provider(block: &mut Reader<'_>, resource: &Resource) -> (LocalProvider, Option<ProviderRef>) {
     let named = block.expr("provider").and_then(|expr| provider_ref(block, &expr));
     let local = match &named {
@@ -78,7 +79,7 @@ enum Part {
     ComputedKey(Expr),
 }
 
-/// Splits a reference into its name and the other parts, of which there are no more than the dialect allows.
+/// Splits a reference into its name and the parts that follow. Fails if it has more parts than the dialect allows.
 /// Adds to `diags` only on success.
 fn split(expr: &Expr, dialect: Dialect, diags: &mut Diags) -> Result<(Ident, Vec<Part>), Diag> {
     let (max_parts, forms) = match dialect {

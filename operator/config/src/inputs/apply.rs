@@ -93,8 +93,9 @@ pub fn variables_at_apply(
     (values, diags)
 }
 
-/// Reports an input that differs from the planned value. A different value in a variable file is not reported, because
-/// such a file is not specific to this apply.
+/// Reports an input that differs from the planned value. That is an error for a direct input, and a warning for a
+/// shared one, such as an environment variable. A variable file is not specific to this apply, so its values are not
+/// reported.
 fn check_unchanged(
     variable: &Variable,
     planned: Option<&Value>,

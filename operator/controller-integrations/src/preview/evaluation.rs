@@ -10,9 +10,10 @@ use ashlar_controller_reconciler::policy::Problem;
 /// How a preview ended.
 pub(crate) enum Evaluation {
     Unaffected,
-    /// The preview cannot run, and starts again when its basis changes. Holds the message that gives the cause.
+    /// The preview cannot run, and this message gives the cause. The preview starts again when its *basis* changes,
+    /// which is the record of what it was computed from.
     Waiting(String),
-    /// The files seem unchanged, but the merge of this path could not be computed.
+    /// The Workspace's files seem unchanged, but both branches changed this path, and its merge could not be computed.
     Conflict(String),
     /// The change removes the root module. The note explains what would happen to the Workspace's resources.
     Removed {
@@ -49,7 +50,7 @@ pub(crate) struct PlannedFiles {
     /// A path whose merge could not be computed.
     pub(crate) conflict: Option<String>,
     pub(crate) notes: Vec<String>,
-    /// The outputs whose planned values dependents read.
+    /// The outputs whose planned values are needed to preview the Workspaces that depend on this one.
     pub(crate) read_outputs: Vec<String>,
 }
 

@@ -68,7 +68,7 @@ impl<K: Clone + Ord + Send + 'static> PreviewTasks<K> {
         self.cancellers.clear();
     }
 
-    /// Waits until a preview has ended. It is safe to cancel.
+    /// Waits until a preview has ended, or forever if none is running. Dropping this future loses no result.
     pub(crate) async fn finished(&mut self) {
         match self.tasks.join_next().await {
             Some(result) => self.results.extend(result.ok()),

@@ -50,11 +50,12 @@ pub(crate) struct Dependencies {
     /// The direct and indirect dependencies, in the format of `status.dependencies`.
     pub(crate) used: BTreeSet<String>,
     pub(crate) peers: Vec<Peer>,
-    /// The branches of dependencies that may be the Workspace's own branch under another name.
+    /// The branches of dependencies that may be the Workspace's own branch under another name. For example, one spec
+    /// names `main`, and the other follows the default branch. Only a fetch can compare the two.
     pub(crate) possible_aliases: BTreeSet<Branch>,
-    /// The dependencies that follow one of those branches, if no fetch has compared it yet.
+    /// The dependencies whose branch is in `possible_aliases`, and has not been compared by a fetch yet.
     pub(crate) possible_peers: BTreeSet<WorkspaceKey>,
-    /// The direct and indirect dependencies that take over a state when its owner is deleted.
+    /// The direct and indirect dependencies that wait for another Workspace's deletion, to take over its state.
     pub(crate) successors: BTreeMap<WorkspaceKey, WorkspaceRef>,
     /// Reads the states of the dependencies for their outputs.
     pub(crate) states: OutputStates,
@@ -91,7 +92,7 @@ impl Peer {
     }
 }
 
-/// Compares the states that peers have saved with those that they have read.
+/// Compares the serial of each peer's state with the serial at which other peers last read its outputs.
 ///
 /// This detects a peer that only looks ready. Suppose that A depends on B, and B on C. Just after C's apply, B is still
 /// ready if its own files did not change, although it is about to plan with C's new outputs. A must wait for that.
@@ -133,7 +134,8 @@ pub(crate) fn watch_key(key: &WorkspaceKey) -> ObjectKey {
     ObjectKey::new("Workspace", &key.namespace, &key.name)
 }
 
-/// The index key for any new Workspace in the namespace, which could take over a deleted Workspace's state.
+/// The key with which to watch for any new Workspace in the namespace. Such a Workspace could take over a deleted
+/// Workspace's state.
 pub fn new_workspace_key(namespace: &str) -> ObjectKey {
     ObjectKey::new("Workspace", namespace, "")
 }
@@ -192,7 +194,8 @@ pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Resul
     Ok(dependencies)
 }
 
-/// Reads the direct and indirect dependencies. `branches` is the result of the Workspace's last fetch.
+/// Reads the direct and indirect dependencies. `branches` lists the branches that the Workspace's last fetch compared
+/// with its own.
 pub(crate) async fn read(
     client: &Client,
     workspace: &Workspace,
@@ -245,7 +248,8 @@ pub(crate) async fn read(
 
 /// The names of the direct dependencies, and of the Workspaces in their `status.dependencies`.
 ///
-/// A name from another namespace counts only if the search has `reached` it, or if the Workspace has recorded it already.
+/// An indirect dependency in another namespace may not be shared with `workspace`. Its name is therefore included only
+/// if [`search`] has visited it (`reached`), or if the status of `workspace` already lists it.
 fn used_names(
     workspace: &Workspace,
     direct: &BTreeMap<WorkspaceKey, Workspace>,
@@ -301,16 +305,18 @@ fn not_ready_reason(workspace: &Workspace) -> Option<String> {
     }
 }
 
-/// Visits the dependencies that are visible to `own`, breadth first, and returns a shortest cycle.
+/// Searches the dependencies of `own` breadth first, and returns a shortest cycle back to `own`. Calls `visit` for each
+/// dependency that is visible to `own`.
 ///
-/// The cycle omits the names that other tenants have not shared.
+/// A cycle can pass through a Workspace that is visible to its own dependent, but not to `own`. The result has a
+/// placeholder for such a Workspace, unless that Workspace depends directly on `own`.
 async fn search(
     client: &Client,
     own: &WorkspaceKey,
     direct: &BTreeMap<WorkspaceKey, Workspace>,
     mut visit: impl FnMut(&WorkspaceKey, &Workspace),
 ) -> Result<Option<Vec<WorkspaceKey>>, String> {
-    // Each key with the namespace that asked for it, because that determines whether the Workspace is visible.
+    // Each dependency with the namespace of its dependent, because it can be visible to one namespace and not another.
     let mut seen = BTreeSet::new();
     // Each path from `own`, with the dependencies of its last Workspace.
     let mut queue = VecDeque::new();

@@ -1,8 +1,8 @@
 //! Attributes a plan to the edits and the commit that it applies.
 //!
 //! This differs from `authorship`, which lists everyone who may be an author, so that none of them can approve. An
-//! attribution is shown to users, and must not name the wrong one. So this module counts only edits that it has seen,
-//! and omits an author in case of doubt.
+//! attribution is shown to users, and must not name the wrong author. So this module counts only edits that it has
+//! seen, and omits an author in case of doubt.
 //!
 //! The admission policy writes the last editor of the spec to an annotation. At each new generation, `track` hashes the
 //! fields that affect a plan, and adds that editor to `status.edits.pending` if the hash has changed. A plan that
@@ -86,8 +86,9 @@ fn record_edit(
         None => status.observed_generation.max(0),
     };
 
-    // The status of an earlier release has no hashes. They are added only when the status is written anyway, because an
-    // older CRD drops them again, and every reconcile would then write.
+    // A status from an earlier release has no hashes. If the CRD is also older, the API server prunes any hashes that
+    // are added, so adding them in every reconcile would cause endless writes. Without a new generation, they are
+    // therefore added only when `nextRunAt` changes, because the status is then written anyway.
     let is_rescheduled = |stored: &WorkspaceStatus| stored.next_run_at != status.next_run_at;
     let adds_hashes = status.edits.is_none() && workspace.status.as_ref().is_some_and(is_rescheduled);
     if generation == seen_generation && !adds_hashes {
@@ -128,8 +129,11 @@ fn record_edit(
     });
 }
 
-/// If the latest plan leaves nothing to do, later plans are not attributed to the commit, or to edits up to
-/// `generation`. A partial plan may have skipped some of their changes, so it only marks the edits.
+/// If the latest plan leaves nothing to do, removes the pending edits up to `generation`, and marks the commit as
+/// applied. Later plans are then not attributed to those edits or to that commit.
+///
+/// A partial plan, which has targets or exclusions, may have skipped some changes. After such a plan, the edits are
+/// only marked as partially applied.
 pub(crate) fn note_applied(status: &mut WorkspaceStatus, generation: i64) {
     let Some(plan) = &status.plan else { return };
     let is_complete =
@@ -153,24 +157,25 @@ pub(crate) fn note_applied(status: &mut WorkspaceStatus, generation: i64) {
     }
 }
 
-/// The value of `status.source.commit` after a fetch.
+/// The value of `status.source.commit` after a fetch. `known` is the source status from before that fetch.
 pub(crate) fn commit_after_fetch(known: Option<&SourceStatus>, fetched: &SourceStatus) -> Option<Commit> {
     let Some(known) = known else {
         return fetched.commit.clone();
     };
-    // In a repository with many Workspaces, most commits are unrelated to this one.
+    // The Workspace's files are unchanged, so any new commit is unrelated. That is common in a shared repository.
     if known.config_digest == fetched.config_digest {
         return known.commit.clone();
     }
 
     let unapplied = known.commit.as_ref().filter(|commit| !commit.already_applied);
-    // An edit of the spec or a module upgrade has changed the files.
+    // The files have changed at the same revision, so the cause is an edit of the spec or a module upgrade.
     if known.revision == fetched.revision {
         return unapplied.cloned();
     }
 
     let mut commit = fetched.commit.clone()?;
-    // The next plan also has the changes of the earlier commit, which can have another author.
+    // `changed_files` means that only this commit changed the files. If an earlier commit is not applied yet, the next
+    // plan also has its changes, which can have another author.
     commit.changed_files &= unapplied.is_none();
     Some(commit)
 }
@@ -190,7 +195,7 @@ fn has_other_inputs(workspace: &Workspace, inputs: Option<&str>) -> bool {
 struct SpecHashes {
     /// Covers [`PLAN_FIELDS`].
     plan_hash: String,
-    /// Covers the other fields that make their editor the author.
+    /// Covers all other fields except `approval` and `suspend`, whose edits do not change the author annotation.
     other_hash: String,
 }
 
@@ -255,7 +260,7 @@ pub(crate) fn of_result(run: &RunInfo, plan: Option<&PlanStatus>) -> Option<Attr
         ..
     } = run.attribution.as_deref().cloned().unwrap_or_default();
 
-    // An edit or commit without an effect can coincide with drift.
+    // If the plan only reverts drift, the pending edits and an unapplied commit caused none of its changes.
     let drift = plan
         .filter(|plan| plan.kind == PlanKind::Apply)
         .and_then(|plan| plan.drift.as_ref());

@@ -72,8 +72,9 @@ impl StateRescue {
     pub(super) async fn run(self: Arc<Self>) {
         // The time of the next attempt and the delay before it, by namespace UID.
         let mut retries = BTreeMap::<String, (Instant, Duration)>::new();
-        // When to delete the unused Leases of moved states, which a run may have left. That is due at the start, and
-        // after each namespace that is done. A namespace becomes pending again with each change, including its removal.
+        // When to delete the unused Leases that runs may have left for moved states. This cleanup is due at the start,
+        // and whenever a namespace is done. Each change to a terminating namespace makes it pending again, so another
+        // cleanup follows its final removal.
         let mut cleanup_at = Some(Instant::now());
         loop {
             tokio::time::sleep(INTERVAL).await;
@@ -160,8 +161,8 @@ impl StateRescue {
         Ok(MoveProgress::Done)
     }
 
-    /// Moves or deletes every Secret of the namespace whose deletion the admission policy blocks. `states` are moved in
-    /// addition to those that have an owner.
+    /// Moves or deletes each Secret in the namespace that the admission policy protects from deletion. This moves every
+    /// state that has an owner, and also the given `states`.
     async fn move_secrets(
         &self,
         namespace: &str,
@@ -183,6 +184,7 @@ impl StateRescue {
             return Ok(MoveProgress::Locked);
         }
 
+        // Also move the copies of state Secrets, such as a user's backups.
         for copy in StateCopy::list(client, namespace).await? {
             let to = self.target(uid, copy.alias())?;
             let spare = self.spare_keys(copy.source()).await?;

@@ -12,7 +12,7 @@ use crate::suggest::did_you_mean;
 
 /// The arguments of a `dynamic` block that generates blocks without a label.
 const ARGUMENTS: &[&str] = &["for_each", "iterator"];
-/// The arguments of one that generates blocks with a label.
+/// The arguments of a `dynamic` block that generates blocks with a label.
 const LABELED_ARGUMENTS: &[&str] = &["for_each", "iterator", "labels"];
 
 /// A `dynamic` block, read but not expanded.

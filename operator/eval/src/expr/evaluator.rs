@@ -40,7 +40,8 @@ pub(crate) struct Evaluator<'a> {
     pub(crate) root: RootNames<'a>,
     pub(crate) functions: FunctionSet,
     pub(super) progress: Rc<Progress>,
-    /// Marks that enclosing constructs removed from their input. See [`Evaluator::redact`].
+    /// The marks, such as sensitive, that enclosing constructs removed from their input. For example, a `for`
+    /// expression unmarks its collection, but error messages must still hide the elements. See [`Evaluator::redact`].
     pub(crate) inherited: Cell<Marks>,
     /// Charges the time of this evaluation to the run's budget, if there is one.
     pub(crate) timer: Option<Timer>,
@@ -51,7 +52,7 @@ pub(crate) struct Evaluator<'a> {
     pub(crate) block_bytes: Cell<u64>,
     /// The total work, in the units of [`CLOCK_INTERVAL`].
     pub(crate) total_work: Cell<u64>,
-    /// The cache for loops, if the scope has none.
+    /// Caches the results of expressions inside loops. It is used only if the scope provides no cache.
     pub(crate) loop_cache: ExprCache,
     /// The cache of the template that is being rendered.
     pub(crate) template_cache: Option<&'a ExprCache>,
@@ -154,11 +155,11 @@ impl<'a> Evaluator<'a> {
 
         let work_before = self.total_work.get();
         let reported = diags.len();
-        let position = self.file_calls.effects.position();
+        let effects_before = self.file_calls.effects.position();
         let value = self.compute(expr, frame, diags);
         if diags.len() == reported {
             let work = self.total_work.get() - work_before;
-            self.cache_result(cache, expr, frame, &value, work, position);
+            self.cache_result(cache, expr, frame, &value, work, effects_before);
         }
         value
     }
@@ -235,7 +236,8 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Evaluates a literal. A number that is out of range yields an unknown value and an error that `try` cannot catch.
-    /// Terraform accepts such a number, so a fallback value would silently differ from its result.
+    /// Terraform accepts such a number. If `try` caught the error, it would silently return another value than
+    /// Terraform.
     fn literal(&self, literal: &Literal, span: Span) -> Value {
         access::literal(literal, span).unwrap_or_else(|error| {
             if self.progress.uncatchable_errors.borrow().is_empty() {
@@ -269,7 +271,8 @@ impl<'a> Evaluator<'a> {
         Value::dynamic()
     }
 
-    /// Returns the value that a traversal starts from, and the number of its steps that this value covers.
+    /// Returns the value that a traversal starts from, and the number of its steps that this value covers. For
+    /// `var.a.b`, that is the value of `var.a`, which covers one step.
     pub(crate) fn root_value(&self, traversal: &Traversal, frame: &Frame<'_>) -> Option<(Value, usize)> {
         if let Some(value) = frame.lookup(&traversal.root.name) {
             return Some((value.clone(), 0));

@@ -149,8 +149,8 @@ impl Comprehension<'_, '_> {
         Some(self.output.into_value(self.syntax).with_marks(self.marks))
     }
 
-    /// Reads the files that the key and value clauses name, when those clauses are skipped. See
-    /// [`Evaluator::read_early`].
+    /// Reads the files that the key and value clauses name. If an unknown value causes those clauses to be skipped,
+    /// the plan must still read their files, so that the apply can detect a change. See [`Evaluator::read_early`].
     fn read_files_early(&self, frame: &Frame<'_>) {
         for skipped in self.syntax.key.iter().chain([&self.syntax.value]) {
             self.eval.read_early(skipped, frame);
@@ -172,7 +172,8 @@ impl Comprehension<'_, '_> {
 
     /// Returns `None` unless the source is known to have an iterable type.
     fn require_iterable(&mut self, source: &Value) -> Option<()> {
-        // Only a known container has a depth. It needs no further check, which would have to build its whole type.
+        // Only a known container has a depth, and it is always iterable. Returning early avoids building its whole
+        // type.
         if source.depth() > 0 {
             return Some(());
         }
@@ -244,10 +245,12 @@ impl Comprehension<'_, '_> {
 
     /// Processes the element that `frame` binds. Returns `None` if a clause is unknown or invalid.
     ///
-    /// The value itself never comes from the cache, so that each element counts towards the memory limit.
+    /// The value clause is evaluated with `compute`, which bypasses the cache, so that each element counts towards the
+    /// memory limit.
     fn add_element(&mut self, frame: &Frame<'_>) -> Option<()> {
         let syntax = self.syntax;
         if let Some(filter) = &syntax.condition {
+            // An unknown condition of the wrong type is an error here only if the expression builds an object.
             let clause = Clause {
                 checks_unknown: syntax.key.is_some(),
                 ..Clause::FILTER

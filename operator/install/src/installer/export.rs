@@ -1,10 +1,10 @@
 //! Answers the queries of an installer that uses this one as its upstream cache.
 //!
-//! This is the server side: the operator's installer supplies packages to the installers in Jobs, whose side is
+//! This is the server side: the operator's installer supplies packages to the installers in Jobs. The client side is
 //! [`super::import`]. A query names one installation method, which is a registry or a mirror.
 //!
-//! Queries are untrusted. They can install only what a run in this process could: an allowed provider, from one of this
-//! installer's methods, with its credentials, checks and limits.
+//! Queries are untrusted, so a query can install only what a run in this process could. The provider must be allowed,
+//! and the method must be one of this installer's. This installer's credentials, checks and limits apply.
 
 use std::{
     collections::BTreeMap,
@@ -49,7 +49,7 @@ impl ExportedPackage {
 
 /// A query that this installer accepts.
 struct Accepted<'a> {
-    /// A clone of the installer that uses the public registry that the query names.
+    /// A clone of this installer, switched to the query's public registry (Terraform's or OpenTofu's).
     installer: Installer,
     method_index: usize,
     method: &'a Method,
@@ -101,7 +101,8 @@ impl Installer {
         exported.await.map_err(into_miss)
     }
 
-    /// Returns `None` unless the query names one of this installer's methods, and a provider that may use it.
+    /// Returns `None` unless the query names one of this installer's methods, and an allowed provider that this method
+    /// serves.
     fn accept(&self, query: &ProviderQuery, is_allowed: impl Fn(&Provider) -> bool) -> Option<Accepted<'_>> {
         let provider: Provider = query.provider.parse().ok()?;
         let registry: PublicRegistry = query.public_registry.parse().ok()?;
@@ -116,13 +117,14 @@ impl Installer {
             let meets_signature_policy = self.inner.requires_signatures || !query.requires_signatures;
             is_allowed(&provider) && self.may_use_registry(registry, &provider) && meets_signature_policy
         } else {
-            // For a lock entry from OpenTofu, mirrors are also searched under that address.
-            let original = Provider {
+            // If OpenTofu wrote the lock file, a Job also searches mirrors for the provider under OpenTofu's registry
+            // host. Such a query is acceptable if the same provider on the default host is allowed.
+            let on_default_host = Provider {
                 host: Provider::DEFAULT_HOST.into(),
                 ..provider.clone()
             };
-            let is_opentofu_address = opentofu_address(&original).as_ref() == Some(&provider);
-            is_allowed(&provider) || (is_opentofu_address && is_allowed(&original))
+            let is_opentofu_address = opentofu_address(&on_default_host).as_ref() == Some(&provider);
+            is_allowed(&provider) || (is_opentofu_address && is_allowed(&on_default_host))
         };
         is_acceptable.then_some(Accepted {
             installer,

@@ -32,7 +32,8 @@ impl PackageRequest {
         }
     }
 
-    /// The same package under its address at a registry, with the locked hashes that are valid there.
+    /// The same request for `provider`, which is the address under which a registry publishes the package. If that
+    /// address differs, only the locked hashes that [`portable_hashes`] returns are retained.
     pub(crate) fn published_as(&self, provider: Provider) -> Self {
         if provider == self.provider {
             return self.clone();
@@ -69,7 +70,8 @@ impl PackageRequest {
         })
     }
 
-    /// Checks the `zh:` hash before unpacking. If a locked hash has another scheme, only [`Self::check`] can decide.
+    /// Checks the `zh:` hash of an archive before it is unpacked. If any locked hash has another scheme, such as `h1:`,
+    /// the unpacked files may still match it. The archive is then accepted, and [`Self::check`] decides later.
     pub(crate) fn check_archive(&self, archive: &str) -> Result<()> {
         if self.locked.iter().any(|hash| !hash.starts_with("zh:")) {
             return Ok(());
@@ -95,9 +97,10 @@ impl PackageRequest {
     }
 }
 
-/// The checksums from one public registry that are valid for the other.
+/// The checksums that are valid at both public registries, Terraform's and OpenTofu's.
 ///
-/// OpenTofu compiles the `hashicorp` providers itself. For all others, both registries link to the author's packages.
+/// OpenTofu compiles the `hashicorp` providers itself, so their checksums differ. For all other providers, both
+/// registries link to the author's packages.
 pub fn portable_hashes(provider: &Provider, hashes: &Hashes) -> Hashes {
     if &*provider.namespace == "hashicorp" {
         Hashes::new()

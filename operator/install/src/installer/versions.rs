@@ -1,4 +1,4 @@
-//! Lists the versions of a provider across all methods, and selects one.
+//! Lists the versions of a provider across all installation methods (registries and mirrors), and selects one.
 
 use std::{
     collections::{BTreeSet, HashMap},

@@ -1,7 +1,7 @@
-//! Lets concurrent checks of one tenant use the same process.
+//! Lets the concurrent drift checks of several Workspaces use the same provider process.
 //!
-//! The checks are the drift checks of a group of Workspaces, and the group is the tenant: see `Purpose::SharedCheck`.
-//! Each check holds a strong reference to the process's `Lease`. This module holds only a weak one, through which later
+//! The pool treats these Workspaces as one tenant: see `Purpose::SharedCheck`. A `Lease` is the right to use a pooled
+//! process, and each check holds a strong reference to it. This module holds only a weak reference, through which later
 //! checks find a process that is still in use.
 
 use std::{
@@ -26,7 +26,8 @@ type Slot = tokio::sync::Mutex<Weak<Lease>>;
 pub(crate) struct SharedLeases(Mutex<HashMap<PoolKey, Arc<Slot>>>);
 
 impl SharedLeases {
-    /// Returns the lease that other checks use for `key`. If it is missing, failed or too old, `obtain` replaces it.
+    /// Returns the lease that other checks use for `key`. If there is none, or its process has failed or is too old,
+    /// `obtain` supplies a new lease. Returns `None` if `obtain` does, or if the wait for another check times out.
     pub(crate) async fn join(
         &self,
         key: PoolKey,

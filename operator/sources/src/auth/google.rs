@@ -12,8 +12,8 @@ pub(crate) fn token_form(key: &Value, scope: &str, url: &str) -> Result<[(&'stat
     Ok([("grant_type", grant_type), ("assertion", assertion)])
 }
 
-/// Signs a service account's JWT, in which the additional `claim` has `value`. It is backdated in case the clocks
-/// differ.
+/// Signs a JWT for the service account whose JSON key file is `key`. Besides the usual claims, the JWT sets `claim`
+/// (`aud` or `sub`) to `value`. The issue time is backdated, in case Google's clock is behind the local one.
 pub(crate) fn assertion(key: &Value, scope: &str, claim: &str, value: &str) -> Result<String> {
     let issued = jiff::Timestamp::now().as_second() - 10;
     let mut claims =

@@ -29,7 +29,7 @@ impl SummaryLine {
         }
     }
 
-    /// Reads the summary of changes that are still planned, and replaces its past tense.
+    /// Reads the summary of a plan that is not applied yet. For example, `4 imported` becomes `4 to import`.
     pub fn of_planned(text: &str) -> Self {
         let planned = text
             .replace(" imported", " to import")

@@ -14,7 +14,8 @@ use crate::{
     parser::Parser,
 };
 
-/// Builds the node for a string, parsing it as a template if it has sequences. `span` includes the quotes.
+/// Builds the node for a string. If the string contains `${` or `%{`, it is parsed as a template. `span` includes the
+/// quotes.
 pub(super) fn parse(string: Unquoted, span: Span) -> JsonString {
     let text: Arc<str> = string.text.into();
     let escapes = string.escapes.into_boxed_slice();

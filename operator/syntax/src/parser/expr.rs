@@ -50,7 +50,7 @@ enum Pending {
 /// An entry of the parser's stack.
 struct Frame {
     pending: Pending,
-    /// The number of diagnostics before the missing operand.
+    /// The number of diagnostics when this frame was pushed. Any later diagnostic concerns the missing operand.
     mark: usize,
     /// The tree height of the operands in `pending`.
     height: u32,
@@ -138,7 +138,8 @@ impl Parser<'_> {
             mark: self.mark(),
             height: self.take_height(),
         });
-        // At the nesting limit the input ends, which unwinds the stack.
+        // The result can be ignored. At the nesting limit, `enter` discards the remaining input, so every frame is
+        // reduced.
         self.enter(1);
         State::ExpectTerm
     }
@@ -177,7 +178,8 @@ impl Parser<'_> {
         self.leave(1);
         let extends_chain =
             matches!(&pending, Pending::Infix(left, ..) if matches!(left.kind, ExprKind::Binary { .. }));
-        // `node` adds a whole level, but a further operator in a chain counts as only one unit.
+        // `node` adds `UNITS_PER_LEVEL` to the height. An operator that extends a chain such as `a + b + c` must add
+        // only one unit, so the difference is subtracted first.
         let discount = if extends_chain { UNITS_PER_LEVEL - 1 } else { 0 };
         self.merge_height(height.saturating_sub(discount));
 

@@ -67,7 +67,8 @@ pub(crate) struct Parser<'t> {
     names: RefCell<HashSet<Arc<str>, RandomState>>,
     /// Set by the first error recovery. Later input may be misparsed, so most further errors are suppressed.
     recovering: bool,
-    /// Whether the last invalid expression came from [`Parser::incomplete_expr`].
+    /// Whether the last invalid expression came from [`Parser::incomplete_expr`]. An object retains an item with such a
+    /// value, but drops other invalid items.
     last_was_incomplete: bool,
     diags: Vec<Diag>,
     /// How many constructs are open.
@@ -248,7 +249,8 @@ impl<'t> Parser<'t> {
         self.recover(Kind::CloseParen);
     }
 
-    /// Skips through the first line break outside brackets. A closer also ends any unclosed brackets inside it.
+    /// Skips through the first line break outside brackets. A closing bracket also closes any brackets that were opened
+    /// after its own, so `{ ( }` leaves none open.
     fn recover_after_item(&mut self) {
         let mut open_closers = Vec::new();
         self.skip_through(|kind| {

@@ -83,7 +83,8 @@ fn describe_error(error: ConvertError, value: &Value, to: &Type, inherited: Mark
         .ok()
         .filter(|part| part.is_known() && part.ty().is_primitive());
 
-    // The path and the original message can both contain keys, so a hidden value gets neither.
+    // A value is hidden if it is sensitive or ephemeral. The path and the original message can both reveal its keys, so
+    // the path is dropped, and any message that could name a key is replaced.
     if describe::placeholder(inherited).is_some() || describe::has_hidden_keys(value) {
         let marks = inherited.union(value.marks_deep());
         if !is_possible(&value.ty(), to) {
@@ -119,8 +120,8 @@ pub fn is_possible(from: &Type, to: &Type) -> bool {
 /// Finds a type that all `types` convert to, allowing unsafe conversions. Returns `None` if there is none or `types` is
 /// empty.
 ///
-/// A dynamic type among structural types makes the result dynamic. go-cty then replaces each value with a dynamic
-/// unknown, whereas [`convert()`] leaves it unchanged.
+/// If `types` mixes the dynamic type with structural types, the result is dynamic. go-cty then converts each value to
+/// an unknown of dynamic type, whereas [`convert()`] leaves each value unchanged.
 pub fn unify(types: &[Type]) -> Option<Type> {
     unify::unify(types, Safety::Unsafe)
 }

@@ -11,8 +11,8 @@ use crate::{Data, Entries, Items, Value};
 const MAX_COMPARED_WEIGHT: u64 = 1024;
 
 impl Value {
-    /// Whether no operation can distinguish the values. Except for very small ones, collections are identical only if
-    /// one is a clone of the other.
+    /// Whether no operation can distinguish the values. Only very small collections are compared element by element.
+    /// Larger collections count as identical only if one is a clone of the other.
     pub fn is_identical(&self, other: &Self) -> bool {
         identical(self, other, MAX_COMPARED_WEIGHT)
     }

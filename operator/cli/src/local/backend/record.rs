@@ -106,6 +106,7 @@ struct RecordedBackend {
     config: Option<serde_json::Map<String, serde_json::Value>>,
 }
 
+/// The backend in Terraform's record, if there is one.
 pub(super) fn initialized(dir: &Path) -> anyhow::Result<Option<TerraformBackend>> {
     const ADVICE: &str = "it records Terraform's backend; run `terraform init -reconfigure` to recreate it";
     let Some(record): Option<TerraformRecord> = read(&terraform_record(dir), ADVICE)? else {

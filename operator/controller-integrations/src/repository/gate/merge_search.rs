@@ -1,11 +1,12 @@
-//! Searches the merges that a Workspace has not applied for a *foreign merge*: one that the successful commit status of
-//! another target branch may have allowed.
+//! Searches for a *foreign merge* that a Workspace has not applied yet. A merge is foreign if it may have been allowed
+//! by a successful commit status that was posted for another target branch.
 //!
 //! A commit status belongs to a commit. A pull request can therefore pass its preview for one branch, be retargeted to
 //! another, and be merged before it is previewed again.
 //!
-//! Hosts order pull requests by their last update, which is never before the merge, and which any comment moves. The search
-//! therefore ends only at an update that precedes a merge that the Workspace has applied.
+//! Git hosts list pull requests by their last update, not by their merge. A comment is an update, so an old, applied
+//! merge can be listed before a new one. However, a pull request's last update is never earlier than its merge. So the
+//! search can end at the first pull request whose last update is earlier than an applied merge.
 //!
 //! [`Search`] reads the closed pull requests page by page, latest update first, and checks the merges of each page. If
 //! it needed several pages, it finally reads the first one again, because an update during the search moves a pull
@@ -29,7 +30,7 @@ pub(super) trait Listing: Sync {
     /// Whether the Workspace has applied this merge.
     async fn is_applied(&self, request: &Request) -> Result<bool, HostError>;
 
-    /// Whether another target's status may have allowed this merge.
+    /// Whether a commit status for another target branch may have allowed this merge.
     async fn is_foreign(&self, request: &Request) -> Result<bool, HostError>;
 }
 
@@ -82,7 +83,8 @@ impl Search {
     /// Checks one merge, or reads one page.
     async fn step(&mut self, listing: &dyn Listing) -> Result<Option<bool>, HostError> {
         if let Some(request) = self.unchecked.last() {
-            // Times are in seconds, so they do not order two merges with the same time.
+            // A merge that is earlier than an applied one is applied too. Times have a resolution of one second, so a
+            // merge with an equal time may be the later one, and must be checked.
             if !precedes(request.merged_at, self.applied_until) {
                 if listing.is_applied(request).await? {
                     self.applied_until = self.applied_until.max(request.merged_at);
@@ -94,8 +96,8 @@ impl Search {
             return Ok(None);
         }
 
-        // The current page is checked. Later pages have only older updates, so they can have an unapplied merge only if
-        // this page does not yet reach back before the latest applied one.
+        // All merges of the current page are checked. Later pages have only older updates. If this page already has an
+        // update from before the latest applied merge, they cannot contain an unapplied merge.
         let needs_next_page =
             self.has_applied_revision && self.has_more && !precedes(self.oldest_update, self.applied_until);
         if self.is_first_page_reread || (self.pages_read == 1 && !needs_next_page) {
@@ -115,12 +117,13 @@ impl Search {
         Ok(None)
     }
 
-    /// An update moves a pull request to the first page, possibly from one that had not been read yet.
+    /// Reads the first page again. An update during the search may have moved a pull request there from an unread page.
     async fn reread_first_page(&mut self, listing: &dyn Listing) -> Result<(), HostError> {
         self.read(listing, 1).await?;
         self.is_first_page_reread = true;
 
-        // If the whole page is newer than the search, further updates may be on the next pages, so the search starts again.
+        // If every pull request on this page was updated after the search began, more such pull requests may be on the
+        // next pages. The search then starts again.
         if self.has_more && precedes(self.newest_update, self.oldest_update) {
             *self = Self::new(self.has_applied_revision);
         }

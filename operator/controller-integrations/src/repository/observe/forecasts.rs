@@ -42,7 +42,9 @@ struct CachedFacts {
     generation: Option<i64>,
     digests: Vec<String>,
     read_at: Instant,
+    /// The Workspace's PlanApprovals that name a pull request or one of `digests`.
     reviews: Result<Vec<Review>, String>,
+    /// Whether a preview deletes objects, and the Workspace has switched to a Flux source since its last apply.
     is_new_to_flux: Result<bool, String>,
 }
 
@@ -60,7 +62,7 @@ impl ForecastReader {
         });
     }
 
-    /// Returns `None` if no open pull request has an entry that needs a forecast.
+    /// Returns `None` if no open pull request has a preview that needs a forecast.
     pub(super) async fn read<'a>(
         &mut self,
         task: &'a Task,
@@ -132,7 +134,8 @@ impl ForecastReader {
 
 /// Whether the Workspace has a Flux source, but its state was last applied without one.
 ///
-/// This matters only to a plan that deletes objects. For other plans, the result is false, and the state is not read.
+/// A Flux artifact can lack files of the repository, so the gate then requires approval of a plan that deletes objects.
+/// If none of the `plans` deletes objects, the result is false, and the state is not read.
 async fn is_new_to_flux(
     context: &Context,
     workspace: &Workspace,

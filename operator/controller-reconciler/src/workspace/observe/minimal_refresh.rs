@@ -24,11 +24,11 @@ pub(crate) fn permit(
     let last_full_refresh_at = status.last_full_refresh_at.as_ref()?.0;
     let next_run_at = status.next_run_at.as_ref()?.0;
 
-    // `nextRunAt` alone does not suffice: it is new after drift detection is enabled or the interval is
-    // shortened.
+    // The full refresh is recent until the next drift check is due, at `nextRunAt`. That time is set again when drift
+    // detection is enabled or the interval is shortened, so the refresh must also be less than one interval old.
     let expiry = status_time_after(last_full_refresh_at, Schedule::of(workspace).interval);
     let is_recent = now < expiry.0.min(next_run_at);
-    // A failure also replaces `nextRunAt` with the time of its retry.
+    // After a failure, `nextRunAt` is the time of the retry, and says nothing about the age of the full refresh.
     let is_healthy = status.last_failure.is_none() && status.failures == 0 && status.continuation.is_none();
 
     let is_allowed = is_wanted(workspace)
@@ -54,8 +54,8 @@ pub(crate) fn permit_preview(
     let settings = workspace.spec.pull_requests.as_ref()?;
     permit.compares_only_arguments = settings.has_own_identity();
 
-    // If a preview has its own identity, only the Workspace's own plan can notice that its environment has
-    // changed.
+    // A preview with its own identity has other credentials than the Workspace, so its run cannot detect a change to
+    // the providers' environment. Only the Workspace's own plan can, so that plan must have the current inputs.
     let is_planned = status.inputs.as_ref()?.digest == permit.basis.inputs;
     if permit.compares_only_arguments && !is_planned {
         return None;
@@ -71,15 +71,15 @@ fn is_wanted(Workspace { metadata, spec, .. }: &Workspace) -> bool {
         && metadata.deletion_timestamp.is_none()
 }
 
-/// Whether the plan knows of outside changes that the state lacks. Even one that it does not revert can
-/// change other objects.
+/// Whether the plan has found drift that is not saved in the state yet. This includes drift that the plan does not
+/// revert, because other objects may depend on the drifted values.
 fn has_pending_drift(plan: &PlanStatus) -> bool {
     let has_drift = plan.drift.is_some() || plan.summary.drift > 0;
     plan.standing == Standing::Pending && has_drift
 }
 
-/// Whether the hold is a user's decision. Others mean that the state or the source may not be what a user
-/// expects.
+/// Whether the hold comes from a rejection or a cancellation. A *hold* makes later plans with the same changes need
+/// approval. Any other hold means that the state or the source may not be what a user expects.
 fn is_decision(hold: &Hold) -> bool {
     matches!(
         Reason::parse(&hold.reason),

@@ -1,13 +1,13 @@
 //! Orders Workspaces by what they have applied, not only by their specs. Pure.
 //!
 //! Applied resources can still use a dependency that was removed from the spec. So a dependency enters
-//! `status.dependencies` with the first plan that uses it, and leaves only after a plan that does not. A destroy waits
-//! for the Workspaces that list this one there, even if they cannot be decoded.
+//! `status.dependencies` with the first plan that uses it, and leaves only after a plan without it. The destroy of a
+//! Workspace waits for every dependent that lists it in that field, even for a dependent that cannot be decoded.
 //!
 //! A *peer* is a dependency with the same source. A Workspace waits until its peers are ready at its own revision.
 //!
 //! A namespace has *consent* to depend on a Workspace while `spec.outputs.shareWith` lists it. The state's record also
-//! keeps the namespaces that have lost their consent, so that the dependents there are still found.
+//! keeps the namespaces that have lost their consent, so that a destroy still finds the dependents there.
 
 use std::collections::BTreeSet;
 
@@ -30,7 +30,8 @@ use crate::{
 /// How many namespaces a state's record lists after they have lost their consent.
 const MAX_FORMER_CONSENTS: usize = 500;
 
-/// A request that a Workspace and some of its dependencies check their common source.
+/// A request that a Workspace and its peers check their common source for a new revision, because their revisions
+/// differ.
 pub(crate) struct SourceCheck {
     /// Identifies the dependencies to ask, and the revisions that differ.
     pub(crate) token: String,
@@ -57,17 +58,20 @@ impl SourceCheck {
 /// The effect of the next plan on `status.dependencies`.
 #[derive(Default)]
 pub(crate) struct Tracking {
-    /// The next value of `status.plannedDependencies`. It is set only if a dependency is to be removed.
+    /// A hash of the dependencies in use, which the next plan records in `status.plannedDependencies`. It is set only
+    /// if a dependency is to be removed.
     pub(crate) planned_for: Option<String>,
-    /// Whether only a new plan can show that the dependency is unused.
+    /// Whether a dependency is to be removed, and no plan has been created without it yet.
     pub(crate) needs_plan: bool,
 }
 
-/// Updates `status.dependencies`. A dependency is added before the apply that can use it. It is removed once a plan without it is
-/// applied or has no changes, because a data source can read it without any input changing.
+/// Updates `status.dependencies`. A dependency is added before the apply that can use it.
 ///
-/// `is_source_current` is false while the source has not been checked for a commit that belongs to the latest edit of
-/// the spec. No dependency is removed until then.
+/// A dependency is removed only once a new plan without it is applied or has no changes. An unchanged input digest does
+/// not show that it is unused, because a data source can read from a dependency that supplies no input.
+///
+/// `is_source_current` is false while the fetched revision is not confirmed to be the latest. No dependency is removed
+/// until then, because an edit of the spec can come with a commit that has not been fetched yet.
 pub(crate) fn track(
     status: &mut WorkspaceStatus,
     mode: Mode,
@@ -80,8 +84,8 @@ pub(crate) fn track(
     };
 
     let hash = short_hash(&json!(used));
-    // The plan without the removed dependencies has taken effect, so the list starts again.
     let is_planned = status.planned_dependencies.as_ref() == Some(&hash);
+    // If the plan without the removed dependencies has taken effect, clear the list. It is refilled from `used` below.
     if is_planned && is_applied(mode, status, inputs) {
         status.dependencies.clear();
         status.planned_dependencies = None;
@@ -130,8 +134,8 @@ fn short_hash(value: &Value) -> String {
     hex::encode(&Sha256::digest(value.to_string())[..8])
 }
 
-/// Makes a poll due if a dependency may follow the same branch, as when one Workspace names `main` and the other
-/// follows the default branch. That fetch precedes any plan, and compares the branches.
+/// Schedules an immediate fetch if a dependency may follow the same branch, as when one Workspace names `main` and the
+/// other follows the default branch. That fetch precedes any plan, and compares the branches.
 ///
 /// While the fetch fails, the Workspace is blocked, because it could otherwise apply a commit before that dependency.
 pub(crate) fn await_comparison(neighbors: &mut Neighbors, source: &mut ObservedSource, now: Timestamp) {
@@ -207,7 +211,8 @@ fn source_check(neighbors: &Neighbors, status: &WorkspaceStatus, revision: &str)
         .iter()
         .map(|peer| json!([peer.key.to_string(), peer.generation, peer.revision]))
         .collect();
-    // After a rollback, the same revisions can differ again. The time of the last plan makes that a new request.
+    // After a rollback, the Workspaces can be at the same differing revisions as once before. The token includes the
+    // time of the last plan, so that the request does not look like the earlier one.
     let last_plan = status.plan.as_ref().map(|plan| &plan.created_at);
     Some(SourceCheck {
         token: short_hash(&json!([revision, asked, last_plan])),

@@ -1,4 +1,5 @@
-//! Gives a status to the Operations of a Workspace that does not exist, for which no reconcile runs.
+//! Gives a status to each Operation whose Workspace does not exist. No reconcile runs for a missing Workspace, so
+//! nothing else would report on these Operations.
 
 use ashlar_api::{Operation, OperationPhase::Pending, Reason};
 use kube::{Resource, ResourceExt};
@@ -16,9 +17,12 @@ use crate::{
     workspace::context::Context,
 };
 
-/// Fails an unfinished Operation that a Workspace had accepted. Any other waits, because tools apply objects in any order.
+/// Writes the status of an unfinished Operation. `problem` is the message that its Workspace does not exist.
 ///
-/// `problem` says that the Workspace does not exist. The Operation is verified first, because a status marks it as verified.
+/// If a Workspace accepted the Operation and was then deleted, the Operation fails. Otherwise it stays pending, because
+/// a GitOps tool may create an Operation before its Workspace.
+///
+/// The Operation is verified first. Later code takes any status as proof of verification, and would skip that step.
 pub async fn report_orphaned_operation(
     context: &Context,
     mut operation: Operation,
@@ -29,7 +33,7 @@ pub async fn report_orphaned_operation(
         .filter(|transition| transition.phase != Pending);
     let is_verified = rejection.is_none();
 
-    // Earlier releases did not set the annotation.
+    // Earlier releases did not set the annotation, so a phase after `Pending` also shows acceptance.
     let was_accepted = operation.annotations().contains_key(ACCEPTED_BY)
         || phase(&operation).is_some_and(|phase| phase != Pending);
     let transition = match rejection {

@@ -9,7 +9,7 @@ const STORAGE: &str = "ephemeral-storage";
 const MEMORY: &str = "memory";
 const KINDS: [&str; 2] = ["requests", "limits"];
 
-/// The `resources` of a Job's container. Those of the Workspace (`own`) replace those of the Pod template.
+/// The `resources` of a Job's container. The Workspace's resources (`own`), if set, replace the Pod template's.
 ///
 /// Ephemeral storage is an exception: if the Workspace does not mention it, the template's values remain. If a LimitRange
 /// would reject those values, they are omitted, so that the LimitRange's defaults apply.
@@ -35,8 +35,8 @@ pub(super) fn select(template: &Value, own: Option<&JobResources>, ranges: &[Lim
     resources
 }
 
-/// Lowers the memory request to the container's limit, which may be a LimitRange's default. The chart's default request
-/// would otherwise make the Pod invalid.
+/// Lowers the memory request to the container's limit, because a Pod that requests more than its limit is invalid. If
+/// the template has no limit, a LimitRange's default limit applies, which can be below the chart's default request.
 fn with_fitting_memory(template: &Value, ranges: &[LimitRange]) -> Value {
     let mut resources = template.clone();
     let limits = match &template["limits"][MEMORY] {

@@ -45,7 +45,8 @@ pub struct RemovalOutcome {
     pub diags: Diags,
 }
 
-/// The finding that `destroy = false` applies to an object, so that it is forgotten.
+/// Indicates that `lifecycle { destroy = false }` applies to an object, so the object is forgotten instead of
+/// destroyed.
 #[derive(Clone, Copy)]
 pub(crate) struct SkippedDestroy {
     /// The reason that the change reports. Terraform reports none.
@@ -53,7 +54,8 @@ pub(crate) struct SkippedDestroy {
 }
 
 impl SkippedDestroy {
-    /// Returns `None` if the object is to be destroyed. Only OpenTofu honors the flag in the state.
+    /// Returns `None` if the object is to be destroyed. Both dialects honor `destroy = false` in the configuration.
+    /// OpenTofu also honors the copy of that setting in the state, `skip_destroy`.
     pub(crate) fn of(engine: &Engine<'_>, config: Option<&ResourceConfig>, object: &Object) -> Option<Self> {
         let is_configured = config.is_some_and(|config| config.lifecycle.skips_destroy());
         let reason = match engine.tree.root().dialect {

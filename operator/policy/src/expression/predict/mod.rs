@@ -1,15 +1,17 @@
 //! Evaluates an expression for all plans of some kind at once, to prove that it is false for each of them.
 //!
-//! `destroy` uses this for a destroy that is not planned yet. There, `plan.creates` is exactly 0, so `plan.creates > 0`
-//! is always false. `plan.deletes` can be any integer, so `plan.deletes > 0` can be any bool, and nothing is proved.
-//! The tree is *instrumented*: it contains the calls, such as `@read` and `@use`, that the [parent module](super)
-//! describes.
+//! The `destroy` module uses this for a destroy that is not planned yet. In every destroy plan, `plan.creates` is 0, so
+//! `plan.creates > 0` is always false. `plan.deletes` can be any integer, so `plan.deletes > 0` can be true or false,
+//! and nothing is proved.
 //!
-//! Each node of the instrumented tree gets an [`Estimate`] of its results. An operation on exact operands is left to the real
-//! evaluator. Only the operations in this file have estimates for other operands, and all others are inconclusive.
+//! Each node of the expression's tree gets an [`Estimate`] of its results. The tree includes the calls, such as `@read`
+//! and `@use`, that the [parent module](super) inserts. An estimate is *exact* if it is the same value for every plan,
+//! and *inconclusive* if the node may have any value or fail. If all operands are exact, the real evaluator computes
+//! the result. Otherwise the result is inconclusive, unless this file has a rule for the operation.
 //!
-//! The cost limit grows linearly with the plan. A loop over the changes that itself runs once for each change has quadratic
-//! cost and may exceed it, so such an expression is inconclusive. All others are assumed to stay within the limit.
+//! An expression also fails if it exceeds the cost limit, which grows linearly with the plan. A loop over the changes
+//! has quadratic cost if the whole loop runs once for each change. An expression with such a loop may exceed the limit,
+//! so it is inconclusive. All other expressions are assumed to stay within the limit.
 
 mod estimate;
 
@@ -168,8 +170,9 @@ impl Predictor {
             ];
             let next = self.estimate_with(variables, &comprehension.loop_step);
 
-            // In a list of any length, the element may be absent or repeated. The union covers its absence. It also covers
-            // repetitions: if the step changes the accumulator, the union is any bool, any int or a list of any length.
+            // In a list of any length, the element may be absent or repeated. The union includes the old accumulator,
+            // which covers an absent element. If the step changes the accumulator, the union widens to any bool, any
+            // int or a list of any length, which covers repetitions.
             accumulator = if has_any_length {
                 accumulator.union(&next)
             } else {
@@ -237,7 +240,8 @@ impl Predictor {
             (operators::ADD, [left, right]) => left.concatenation(right),
             ("size", [Estimate::ListOf(_)]) => Estimate::Any(Scalar::Int),
             (operators::IN, [item, Estimate::ListOf(elements)]) => self.membership(template, item, elements),
-            // Only the pattern can make `matches` fail.
+            // Only the pattern can make `matches` fail. If the pattern is exact, one example text shows whether it
+            // does.
             (MATCHES, [_, Estimate::Exact(_)]) => self.result_type(template, operands),
             _ if TYPE_DETERMINED_FUNCTIONS.contains(&function) => self.result_type(template, operands),
             _ => Estimate::Inconclusive,
@@ -295,7 +299,7 @@ impl Predictor {
     }
 }
 
-/// No expression can declare a variable with this name.
+/// The variable that stands for an operand in a template. No expression can declare a variable with this name.
 fn operand_variable(index: usize) -> String {
     format!("@{index}")
 }

@@ -1,5 +1,7 @@
-//! Stores encrypted plans in Secrets, by digest. The same kind of store holds a plan's *export* (its JSON form for checks),
-//! and the files that an apply writes, which belong to the state.
+//! Stores encrypted plans in Secrets, by digest.
+//!
+//! The same type also stores two other kinds of entry, which its methods call plans too. An *export* is the JSON form
+//! of a plan, for checks. The *files* of a state are those that an apply has written.
 //!
 //! Each entry consists of chunks and a manifest Secret that lists them. The manifest is written after the chunks, so an
 //! incomplete plan is never read. Two plans with the same digest can differ in timestamps and IDs. Saving the second
@@ -53,7 +55,7 @@ pub struct PlanStore {
     id: String,
     /// The prefix of the Secrets' names, which shows whether they hold plans, exports or files.
     prefix: &'static str,
-    /// The object with which new entries are garbage collected.
+    /// The owner of new entries. When it is deleted, they are garbage collected.
     owner: Option<OwnerReference>,
 }
 
@@ -112,7 +114,8 @@ impl PlanStore {
         Ok(self.owned_by(owner))
     }
 
-    /// Turns the store of a Workspace's plans into that of their exports, or of the exports of one pull request's previews.
+    /// Converts the store of a Workspace's plans into the store of their exports. With `pull_request`, the result
+    /// stores the exports of that pull request's previews instead.
     ///
     /// An entry of one store cannot be decrypted as an entry of another.
     #[must_use]
@@ -241,8 +244,9 @@ impl PlanStore {
                 chunks.remove(&stored.manifest).await;
                 return Err(error);
             }
-            // The manifest was created, or a transient error leaves that unknown. Skip the sweep: other chunks of this plan
-            // may belong to a writer that is about to replace the manifest. They are deleted with the plan.
+            // The manifest was created, or a transient error leaves that unknown. Do not delete other chunks of this
+            // plan: they may belong to a writer that is about to replace the manifest. Any leftovers are deleted with
+            // the plan.
             result => return result.map(drop),
         }
 
@@ -334,7 +338,8 @@ impl PlanStore {
             }
         }
 
-        // While any plan is retained, a chunk without a manifest may belong to a save in progress, which needs no lock.
+        // A save needs no lock, so a chunk without a manifest may belong to a save in progress. Such chunks are
+        // therefore deleted only when no plan is retained.
         if digests.is_empty() {
             for name in self.names_with_label(CHUNKS_OF).await? {
                 remove(&self.api, &name).await?;

@@ -1,6 +1,8 @@
 //! Converts `terraform.source` to `spec.source`.
 //!
-//! A tracked directory becomes a path in the unit's own repository. Any other address becomes a Git or OCI source.
+//! A *unit* is a directory with a `terragrunt.hcl`. If its source is a directory that Git tracks, the source becomes a
+//! path in the unit's own repository. Any other address becomes a Git or OCI source.
+//!
 //! Parts of the address that do not come from committed files may be secrets, so they are *withheld*: [`MISSING`]
 //! replaces them, and a note asks the user to complete the source.
 
@@ -26,7 +28,8 @@ pub(super) fn convert(unit: &Unit, notes: &mut Vec<Note>) -> (Json, Option<Check
     let (address, provenance) = unit.get(&["terraform", "source"]);
     let address = address.as_str().unwrap_or_default();
 
-    // If the address is a tracked directory, its provenance does not matter: the name of such a directory is not a secret.
+    // The provenance says where each part of the address comes from, and so which parts may be secret. It is ignored
+    // for a tracked directory, whose name is committed and therefore not a secret.
     let directory = paths::from_root(unit.checkout, &paths::join(&unit.checkout.directory, address));
     if let Some(module) = directory.map(|path| unit.checkout.at(&path))
         && module.files().next().is_some()
@@ -94,13 +97,15 @@ impl<'a> Address<'a> {
     }
 }
 
-/// Returns `spec.source` for an address outside the checkout, in which [`MISSING`] replaces the withheld parts.
+/// Returns `spec.source` for an address outside the checkout. In `text`, [`MISSING`] has replaced the withheld parts.
+/// Returns `None` if the address is unsupported, or if a withheld part is anything but a Git revision.
 fn remote(unit: &Unit, text: &str, notes: &mut Vec<Note>) -> Option<Json> {
     let address = Address::parse(text);
     let mut path = address.path.to_owned();
     let mut advice = Vec::new();
 
     let (kind, location) = if let Some(module) = address.package.strip_prefix("tfr://") {
+        // A version constraint in `terraform.version` is not converted, so the user must supply the revision.
         let constraint = || unit.public_text(&["terraform", "version"]).map(|_| MISSING);
         let version = address.parameter("version").or_else(constraint);
         ("git", registry(module, version, &mut advice)?)
@@ -165,6 +170,7 @@ fn git(unit: &Unit, address: &Address, path: &mut String, notes: &mut Vec<Note>)
     } else if !address.is_git {
         return None;
     } else if package.starts_with(['.', '/']) {
+        // A local Git repository is supported only if it is the root of the unit's own repository.
         let directory = paths::from_root(unit.checkout, &paths::join(&unit.checkout.directory, package))?;
         directory.is_empty().then(|| own_url.to_owned())?
     } else {

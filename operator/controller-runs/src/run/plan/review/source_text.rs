@@ -20,7 +20,7 @@ const MAX_DEFINITIONS: usize = 200;
 
 /// Where a value comes from.
 enum Definition<'a> {
-    /// An expression in this module.
+    /// An expression, with the module that contains it.
     Expression(Module, &'a Expr),
     /// The default value of a variable.
     Default(&'a Value),
@@ -59,8 +59,8 @@ impl<'a> Configuration<'a> {
         self.redactor.redact(&text)
     }
 
-    /// A line such as `local.name = expression` for each variable, local and module output that `expressions`
-    /// use, directly or not. `for_each` is that of their resource.
+    /// A line such as `local.name = expression` for each variable, local and module output that `expressions` use,
+    /// directly or indirectly. `for_each` is the `for_each` argument of the resource that contains the expressions.
     pub(super) fn definitions(
         &self,
         module: &Module,
@@ -88,6 +88,7 @@ impl<'a> Configuration<'a> {
                 break;
             }
 
+            // Do not follow references inside a call of `sensitive`, because their definitions would reveal its value.
             let hidden: Vec<_> = calls_of("sensitive", expr).iter().map(|call| call.span).collect();
             for subject in outside(self.tree, &path, references(expr).0, &hidden) {
                 let is_argument = matches!(subject, Subject::Var(_));
@@ -178,7 +179,8 @@ impl<'a> Configuration<'a> {
         }
     }
 
-    /// One line for each part of a variable of the root module, as the review lists it.
+    /// The lines for a variable of the root module. The plan's inputs can have a separate entry for each attribute or
+    /// element of a variable, and each entry becomes one line.
     fn root_variable(&self, name: &str) -> impl Iterator<Item = String> {
         let inputs = self.inputs.groups.get(GENERAL_GROUP).into_iter().flatten();
         let parts = inputs.filter(move |(key, _)| relative_to(key, name).is_some());

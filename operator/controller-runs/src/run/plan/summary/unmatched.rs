@@ -15,8 +15,8 @@ use ashlar_policy::{NameKind, RuleName, Rules};
 use ashlar_runner::BackendAccess;
 use ashlar_value::schema::Block;
 
-/// The warnings for a plan. `tree` must be the current configuration, because the spec no longer describes the last
-/// applied one.
+/// The warnings for a plan. `tree` must be the current configuration. Do not call this for a plan of the last applied
+/// configuration, because the names in the spec may have changed since that apply.
 pub(crate) fn warnings(
     plan: &Plan,
     tree: &Tree,
@@ -37,7 +37,8 @@ pub(crate) fn warnings(
 fn providers(tree: &Tree, schemas: &Schemas, inputs: &RunInputs, has_backend: bool) -> Vec<Diag> {
     let used: BTreeSet<_> = schemas.keys().map(Provider::to_string).collect();
 
-    // Reading a state uses the credentials of a provider, even if the configuration does not.
+    // A backend can take its credentials from a ProviderConfig. If the run reads a remote state, such a ProviderConfig
+    // can have an effect although the configuration does not use its provider.
     let mut resources = tree
         .members
         .values()
@@ -87,6 +88,7 @@ fn variables(tree: &Tree, inputs: &RunInputs) -> Vec<Diag> {
 
 /// Warns about the addresses in `spec.plan` that match nothing.
 fn addresses(plan: &Plan, tree: &Tree) -> Vec<Diag> {
+    // A complete plan has no targets or exclusions, and `plan_warnings` checks its addresses in `spec.plan.replace`.
     if plan.is_complete() {
         return Vec::new();
     }
@@ -98,7 +100,6 @@ fn addresses(plan: &Plan, tree: &Tree) -> Vec<Diag> {
     let instances: Vec<_> = stored.map(|(address, ..)| address).chain(planned).collect();
     // Only a normal plan without deferred changes shows which instance keys the configuration has.
     let checks_keys = options.mode == Mode::Normal && plan.deferred.is_empty();
-    // For a complete plan, `plan_warnings` checks the addresses in `spec.plan.replace`.
     let replaced: Vec<_> = options.replace.iter().cloned().map(Target::Instance).collect();
 
     let mut warnings = Vec::new();
@@ -132,7 +133,8 @@ fn has_match(target: &Target, tree: &Tree, instances: &[ResourceInstance], check
     (is_declared && !needs_instance) || instances.iter().any(|instance| target.contains(instance))
 }
 
-/// The schemas of the resources and data sources in the plan. The others are loaded on demand.
+/// The schemas of the resource and data source types in the plan. Schemas are loaded on demand, so this avoids loading
+/// those of other types.
 fn planned_types<'a>(plan: &'a Plan, schemas: &'a Schemas) -> Vec<(&'a str, &'a Block)> {
     let types: BTreeSet<_> = plan
         .changes
@@ -172,8 +174,10 @@ fn rule_names(schemas: &Schemas, planned: &[(&str, &Block)], rules: &Rules) -> V
     texts.into_iter().map(warning).collect()
 }
 
-/// Warns about an unknown type, but only if it resembles this plan's types: a policy also covers other
-/// Workspaces.
+/// Describes a resource type in a rule that is probably a typo. `types` has all types of the plan's providers.
+///
+/// A policy also covers Workspaces with other providers. So an unknown type is reported only if it resembles one of
+/// `types`, or has the same provider prefix, such as `aws_`.
 fn unknown_type(name: RuleName<'_>, types: &[&str]) -> Option<String> {
     let text = name.text;
     if let Some(intended) = name.intended(types) {
@@ -187,9 +191,12 @@ fn unknown_type(name: RuleName<'_>, types: &[&str]) -> Option<String> {
 
 /// Describes an attribute name in a rule that is probably a typo.
 ///
-/// A rule can also select types that are not in the plan, and those may have the attribute. So a name is reported only if
-/// two of these hold: it resembles a known attribute, the plan has every type that the rule selects, and no type of the
-/// plan's providers has the attribute.
+/// A rule can also select types that are not in the plan, and those types may have the attribute. So an unknown name is
+/// reported only if at least two of these conditions hold:
+///
+/// - The name resembles an attribute of a selected type in the plan.
+/// - The plan has every type that the rule selects.
+/// - No type of the plan's providers has the attribute.
 fn unknown_attribute(name: RuleName<'_>, planned: &[(&str, &Block)], schemas: &Schemas) -> Option<String> {
     let text = name.text;
     let selected = planned.iter().filter(|(ty, _)| name.may_select(ty));

@@ -5,7 +5,8 @@
 //! arguments with [`BoundDestinations::combine`]. The other comparisons are between two plans.
 //!
 //! A *block* is a provider configuration or a *read*, which is a data source or an ephemeral resource that supplies a
-//! provider's arguments.
+//! provider's arguments. A *destination* is a setting that selects what a provider reaches, such as a host, an account
+//! or a role.
 
 use std::{
     cell::LazyCell,
@@ -31,7 +32,8 @@ pub(in crate::run) struct BoundDestinations {
     pub(in crate::run) secrets: BTreeMap<String, String>,
     /// By the address of each provider configuration that the apply uses, and of each read that supplies one.
     pub(in crate::run) blocks: BTreeMap<String, BoundArguments>,
-    /// The names of the settings that have changed between plans that were not applied. The digest does not cover them.
+    /// The names of the settings that have changed since an earlier plan that was not applied. This includes the names
+    /// in that plan's own `moved`. The digest does not cover this field.
     pub(in crate::run) moved: BTreeSet<String>,
 }
 
@@ -50,6 +52,7 @@ pub(super) struct Setting {
     pub(super) path: String,
     pub(super) rule: Rule,
     pub(super) hash: String,
+    /// Whether the setting is a *location*, such as a host, a region or an account.
     pub(super) is_location: bool,
     /// If the setting is a role that an ephemeral variable supplies, the name of that variable. A preview may use another
     /// role, so the digest covers the Workspace's value of the variable instead of `hash`.
@@ -142,7 +145,7 @@ impl BoundDestinations {
         json!([self.secrets, blocks])
     }
 
-    /// The names of the settings from Secrets whose destination is not that in `current`.
+    /// The names of the environment variables and files from Secrets whose destinations differ from those in `current`.
     pub(in crate::run) fn changed_secrets(&self, current: &BTreeMap<String, String>) -> BTreeSet<String> {
         let names = self.secrets.keys().chain(current.keys());
         names
@@ -158,8 +161,8 @@ impl BoundDestinations {
         names
     }
 
-    /// The names of the arguments that both plans bind, but to different values. With `only_locations`, other settings
-    /// than hosts, accounts and the like are left out.
+    /// The names of the arguments that both plans bind, but to different values. With `only_locations`, only locations
+    /// are compared.
     pub(in crate::run) fn changed_arguments(&self, earlier: &Self, only_locations: bool) -> BTreeSet<String> {
         self.differences(earlier)
             .filter(|difference| difference.own.is_location || !only_locations)
@@ -176,7 +179,8 @@ impl BoundDestinations {
         self.secrets == remainder.secrets && remainder.blocks.iter().all(is_accepted)
     }
 
-    /// Whether an argument differs that the apply of `pending` would not compare.
+    /// Whether a setting has changed since the plan `pending`, in a way that the apply of `pending` would not notice.
+    /// That is the case under `Rule::Planned`, where the apply uses the plan's value instead of comparing.
     pub(in crate::run) fn has_undetected_change(&self, pending: &Self) -> bool {
         self.differences(pending)
             .any(|difference| difference.other.rule == Rule::Planned)
@@ -215,7 +219,7 @@ impl BoundDestinations {
         names
     }
 
-    /// The names of the arguments of a block that contradict the plan. Unknown ones do not.
+    /// The names of the arguments of a block that contradict the plan. An unknown argument is not a contradiction.
     pub(in crate::run) fn contradictions(
         &self,
         block: &Block,
@@ -245,10 +249,12 @@ impl BoundDestinations {
         paths.map(|path| label(address, &path)).collect()
     }
 
-    /// The `renewed` arguments of a provider, except those for which the apply uses the `planned` ones.
+    /// The arguments with which the apply configures a provider. `planned` has the plan's arguments, and `renewed` has
+    /// those that the apply has evaluated again.
     ///
-    /// One argument, such as a URL, can contain both a planned setting and a renewed password. It is therefore replaced
-    /// with the planned argument only if that setting differs.
+    /// The result is `renewed`, except where a setting under `Rule::Planned` or `Rule::PlannedTag` has changed. The
+    /// whole argument with that setting is then taken from `planned`. If the setting is unchanged, the renewed argument
+    /// is used, because an argument such as a URL can also contain a new password.
     pub(in crate::run) fn combine(
         &self,
         block: &Block,
