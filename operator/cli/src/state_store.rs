@@ -46,7 +46,8 @@ impl StateLocation {
         Ok(Self::File(selected.state, selected.record))
     }
 
-    /// Like [`Self::resolve`], for a command that writes the state. OpenTofu's encryption does not apply to a Secret.
+    /// Like [`Self::resolve`], for a command that writes the state. Ashlar cannot encrypt a file as OpenTofu does, so
+    /// this fails if the configuration enforces that encryption. The setting does not apply to a state in a Secret.
     pub(crate) async fn resolve_writable(selector: &StateArgs, printer: &Printer) -> anyhow::Result<Self> {
         let location = Self::resolve(selector, printer).await?;
         if matches!(location, Self::File(..)) {
@@ -180,7 +181,8 @@ async fn open_in_cluster(
     let lock = match attempt? {
         LockAttempt::Held(lock) => lock,
         LockAttempt::Busy(holder) => {
-            // The state may have no owner. If the owner cannot be read, the held lock is still the error to report.
+            // The message names the Workspace that owns the state, if there is one. A failure to read the owner is
+            // ignored, because the held lock is the error to report.
             let detail = match owner_of(client, slot).await {
                 Ok(Some(owner)) => holder.describe_for(slot.namespace(), &owner.name),
                 Ok(None) | Err(_) => holder.describe_state(slot),

@@ -14,7 +14,7 @@ const MAX_DEPTH: usize = 4;
 const MAX_NAME_BYTES: usize = 64;
 /// The bytes that splitting one text may parse and produce. A text that needs more is one part.
 const MAX_WORK_BYTES: usize = 1 << 20;
-/// The approximate size of a part without its texts.
+/// The approximate size of a [`Part`] without the contents of its strings.
 const PART_BYTES: usize = 64;
 
 /// One setting in a text. It may be secret, so it does not implement `Debug`.
@@ -33,7 +33,7 @@ pub fn of_text(name: &str, text: &str) -> Vec<Part> {
     split(Kind::of_name(name), text)
 }
 
-/// Splits a text whose own name has this `kind`.
+/// Splits the value of a setting. `kind` is the kind that the setting's name suggests.
 pub(crate) fn split(kind: Kind, text: &str) -> Vec<Part> {
     let mut splitter = Splitter::default();
     splitter.text(String::new(), kind, text);
@@ -277,8 +277,8 @@ fn authority_length(text: &str) -> usize {
     let end = end_from(0);
     let authority = &text[..end];
 
-    // A password can contain an unescaped `/` or `?`, as in `user:pa/ss@host`. The authority then seems to end in a
-    // colon and text that is not a port, and it really extends past the `@`.
+    // A password can contain an unescaped `/` or `?`, as in `user:pa/ss@host`. The authority then seems to be
+    // `user:pa`, but `pa` is not a port. In that case, the real authority extends past the `@`.
     let is_cut_in_password = !authority.contains('@')
         && authority
             .rsplit_once(':')
@@ -314,8 +314,8 @@ fn document(text: &str) -> Option<Map<String, Json>> {
     Some(document)
 }
 
-/// Replaces the current context of a kubeconfig with the server and namespace that it selects, because the names of
-/// contexts often include the user. Returns `None` for any other document.
+/// Replaces the name of a kubeconfig's current context with the server and namespace that the context selects. The name
+/// often includes the user, so it can change although the destination does not. Returns `None` for any other document.
 fn resolve_context(config: &mut Map<String, Json>) -> Option<()> {
     let named = |list: &str, name: &Json| {
         let mut entries = config.get(list)?.as_array()?.iter();

@@ -133,7 +133,8 @@ impl Digests {
         })
     }
 
-    /// Returns the SHA-256 and the BLAKE3 digest of the same content of the file that was opened at `path`.
+    /// Returns the SHA-256 and the BLAKE3 digest of the file that was opened at `path`. Fails if the file changes in
+    /// the meantime, so both digests describe the same content.
     pub(crate) fn sha256_and_blake3(&self, file: &File, path: &Path) -> io::Result<(String, String)> {
         let before = fingerprint(&file.metadata()?);
         let sha256 = self.sha256_of(file, path)?;

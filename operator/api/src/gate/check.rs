@@ -15,11 +15,11 @@ pub struct Check {
     /// Program and its arguments. It replaces the image's entrypoint, and does not run in a shell.
     #[schemars(length(min = 1, max = 64), inner(length(max = 4096)))]
     pub command: Vec<String>,
-    /// ConfigMaps and Secrets in the namespace for checks. Each key becomes the file `/ashlar/files/NAME/KEY`.
+    /// ConfigMaps and Secrets in the namespace where checks run. Each key becomes the file `/ashlar/files/NAME/KEY`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub files_from: Vec<CheckSource>,
-    /// ConfigMaps and Secrets in the namespace for checks. Each key becomes an environment variable.
+    /// ConfigMaps and Secrets in the namespace where checks run. Each key becomes an environment variable.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub env_from: Vec<CheckSource>,
@@ -32,8 +32,8 @@ pub struct Check {
     #[schemars(length(max = 32))]
     #[x_kube(validation = rules::duration("1s"))]
     pub timeout: Option<String>,
-    /// If true, a plan that passes the check needs no approval even if its configuration hid changed values from the
-    /// check. It has no effect under `Warn`. Defaults to false.
+    /// If a plan hides changed values from the check, as `sensitive()` does, it needs approval even if the check
+    /// passes. Set to true to waive that approval. It has no effect with `effect: Warn`. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub accept_masked_values: bool,
 }
@@ -51,7 +51,7 @@ pub struct CheckSource {
     pub secret_ref: Option<CheckSourceRef>,
 }
 
-/// An object in the namespace for checks.
+/// An object in the namespace where checks run.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct CheckSourceRef {
     /// Name of the object.

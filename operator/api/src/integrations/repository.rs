@@ -114,13 +114,13 @@ pub struct PullRequestSettings {
     /// masked diffs and error messages, which everyone who can read the pull request then sees. `None` posts no comment.
     #[serde(default)]
     pub comment: CommentMode,
-    /// Maximum number of open pull requests that are previewed, from 1 to 100. Those that affect no Workspace do
-    /// not count, unless they are from a fork. Forks can use at most half of the places. Defaults to 20.
+    /// Maximum number of open pull requests that are previewed, from 1 to 100. Those that affect no Workspace do not
+    /// count, unless they are from a fork. Pull requests from forks can use at most half of this limit. Defaults to 20.
     #[serde(default = "default_max_open")]
     #[schemars(range(min = 1, max = 100))]
     pub max_open: i32,
-    /// Name of the commit status. Defaults to `ashlar/NAMESPACE`. A second status appends `/TARGET`. Set it if namespaces with the same name in several
-    /// clusters, or several Repositories of one namespace, use the repository.
+    /// Name of the commit status. Defaults to `ashlar/NAMESPACE`. A second status appends `/` and the target branch.
+    /// Set this field if several Repositories with the same URL would get the same name, in one cluster or in several.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 100), regex(pattern = r"^[A-Za-z0-9][-A-Za-z0-9_./]*$"))]
     pub status_context: Option<String>,

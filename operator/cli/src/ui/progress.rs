@@ -52,8 +52,8 @@ pub(crate) fn reporter(printer: &Printer) -> Box<dyn Progress> {
 
 /// The tasks in progress, with a timer that prints periodic progress lines for them until this value is dropped.
 struct RunningTasks<K, V> {
-    /// Each task's start time and details. Events are printed under this lock, so no progress line follows a
-    /// completion.
+    /// Each task's start time and details. Events are printed under this lock, so a task is never reported as still
+    /// running after its completion.
     tasks: Arc<Mutex<BTreeMap<K, (Instant, V)>>>,
     ticker: JoinHandle<()>,
 }

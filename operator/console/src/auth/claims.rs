@@ -20,7 +20,7 @@ pub(super) fn user(claims: &Json, mapping: &ClaimMapping) -> Result<User, String
         .ok_or_else(|| {
             format!("The ID token has no claim {claim:?}. Check the console's scopes and its username claim.")
         })?;
-    // A token without this claim counts as verified. The claim can be a boolean or a string.
+    // A token without `email_verified` counts as verified. That claim can be a boolean or a string.
     let is_verified = claims
         .get("email_verified")
         .is_none_or(|verified| *verified == true || verified == "true");

@@ -29,12 +29,13 @@ pub(crate) struct Counts {
 }
 
 impl Counts {
-    /// Parses a one-line summary, which is all that Runs and previews record. The changes are worded as planned, not as done.
+    /// Parses a one-line summary, which is all that Runs and previews record. The result describes the changes as
+    /// planned, not as completed.
     pub(crate) fn parse(text: &str) -> Self {
         Self::of_line(SummaryLine::of_planned(text))
     }
 
-    /// Parses a Run's summary. The changes are worded as done only for a successful apply.
+    /// Parses a Run's summary. The result describes the changes as completed only for a successful apply.
     pub(crate) fn of_run(spec: &RunSpec, outcome: Option<RunOutcome>) -> Option<Self> {
         let text = spec.summary.as_deref()?;
         Some(match (spec.ty, outcome) {
@@ -172,7 +173,8 @@ impl Summary {
         Some(format!("{} of {} approvals", progress.present, progress.required))
     }
 
-    /// Whether `user` has approved the plan already, or the approval would not count.
+    /// Whether `user` cannot add an approval: the user has approved the plan already, or the user's approval would not
+    /// count.
     pub(crate) fn waits_for_others(&self, user: &UserInfo) -> bool {
         user.username
             .as_ref()

@@ -1,4 +1,4 @@
-//! What a Workspace's status shows, as far as messages depend on it. Pure.
+//! Extracts from a Workspace's status the facts that notifications depend on. Pure.
 //!
 //! A status says little while a run is in progress. Each kind of fact can therefore be unknown. An unknown fact causes no
 //! message, and leaves the record of the last report unchanged.
@@ -43,7 +43,7 @@ pub(super) struct Details {
     pub(super) revision: Option<String>,
 }
 
-/// Whether there are drifted resources, or uncertain changes.
+/// Whether there are drifted resources, or *uncertain* changes, which an apply began and whose outcome is unknown.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Finding {
     Present(Resources),
@@ -99,7 +99,7 @@ impl WorkspaceFacts {
 
     /// Whether these facts may be more recent than `known`, which are about a Workspace with the same name.
     ///
-    /// They are assumed to be if the Workspace was created again, or a resource version is not a number.
+    /// Returns true if the order is unknown: the Workspace was created again, or a resource version is not a number.
     pub(super) fn supersedes(&self, known: &Self) -> bool {
         match (self.version, known.version) {
             (Some(new), Some(old)) if self.uid == known.uid => new > old,

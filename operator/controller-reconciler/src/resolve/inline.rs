@@ -59,8 +59,11 @@ pub fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Bundl
     })
 }
 
-/// Whether these files need a fetch although they are in the cluster. A fetch downloads their modules. It also finds
-/// out whether the configuration reads any of the files that seem to belong to other environments.
+/// Whether these files need a fetch run although they are already in the cluster. The run downloads the modules that
+/// they call.
+///
+/// A fetch is also needed if a file seems to belong to another environment, such as `dev.tfvars` when the spec lists
+/// only `prod.tfvars`. The run finds out whether the configuration reads that file.
 pub(super) fn needs_fetch(spec: &WorkspaceSpec, bundle: &Bundle) -> bool {
     let listed = ListedFiles::of(spec);
     bundle.may_call_modules() || bundle.files.keys().any(|path| listed.excludes(".", path))

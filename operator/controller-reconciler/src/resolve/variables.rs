@@ -68,7 +68,8 @@ fn add_object(
 ) -> Result<(), InputError> {
     let sensitive = from.kind == InputKind::Secret;
     for (key, bytes) in objects.select(from.kind, &from.name, from.key.as_deref(), from.optional)? {
-        // An object often has further keys, such as a keystore, that are not meant as variables.
+        // A Secret or ConfigMap often has binary keys, such as a keystore, that are not meant as variables. Such a key
+        // is no error here, unless the entry selects it.
         let is_binary = from.key.is_none() && str::from_utf8(bytes).is_err();
         let text = if is_binary {
             String::new()
@@ -99,7 +100,8 @@ fn add_object(
     Ok(())
 }
 
-/// The name under which a file of several variables is stored among the single ones. No variable's name starts with a null byte.
+/// The key in `RunInputs::variables` for a file that sets several variables. It starts with a null byte, so it cannot
+/// collide with the name of a variable.
 fn file_name(index: usize) -> String {
     format!("\0{index:02}")
 }
@@ -246,8 +248,8 @@ pub(super) fn env_var(
             for field in &credential_fields(&value) {
                 redactor.add_with_parts(field);
             }
-            // A literal value is redacted only if it looks like a credential. A value from a Secret always is.
         }
+        // A literal value is redacted only if it looks like a credential. A value from a Secret always is.
         None if !is_credential => {}
         _ => redactor.add_with_parts(&value),
     }
@@ -259,7 +261,8 @@ pub(super) fn env_var(
     }))
 }
 
-/// Such an environment variable is redacted even if its value is in the spec.
+/// Whether an environment variable has a secret-like name or a URL with a user. Such a variable is redacted even if its
+/// value is in the spec.
 fn looks_like_credential(name: &str, value: &str) -> bool {
     let has_user_info = value
         .split_once("://")

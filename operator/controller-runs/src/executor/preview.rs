@@ -32,7 +32,7 @@ pub struct PreviewExecutor {
     pub resources: Arc<SharedResources>,
     /// Limits the previews that are planning. The caller of [`Self::run`] holds a slot.
     pub plans: Arc<FairQueue>,
-    /// Limits the Workspaces whose files are being compared.
+    /// Limits how many Workspaces have their files compared concurrently, to find out whether a change affects them.
     pub comparisons: Arc<FairQueue>,
     pub jobs: Option<Arc<JobExecutor>>,
 }

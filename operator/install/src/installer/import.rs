@@ -1,8 +1,8 @@
 //! Obtains versions and packages from an upstream cache, and decides when to use an installation method directly instead.
 //!
 //! This is the client side: the installer in a run's Job asks the operator's installer, which is its [`UpstreamCache`].
-//! To use a method *directly* is to contact its registry or mirror from this process. [`super::export`] is the server
-//! side.
+//! A *method* is an entry of `provider_installation`: a registry or mirror, and the providers that it serves. To use a
+//! method *directly* is to contact its registry or mirror from this process. [`super::export`] is the server side.
 //!
 //! The cache is asked once for each method, and uses that method on this installer's behalf. If it answers that a remote
 //! location lacks a package, that answer is final: the next method is tried without any network access from this process.
@@ -69,7 +69,7 @@ impl Upstream {
     }
 }
 
-/// What the cache is asked for: a package, or else the versions of the provider.
+/// What the cache is asked for: one package, or the provider's versions if `package` is `None`.
 struct Subject<'a> {
     location: &'a Location,
     provider: &'a Provider,
@@ -208,8 +208,8 @@ impl Installer {
         Ok(request.installed(cached.dir, manifest.hashes, manifest.trusted_hashes, in_use))
     }
 
-    /// Returns the result of `ask`, which queries the cache. If the cache has none, falls back to `directly`, which uses the
-    /// method from this process:
+    /// Returns the result of `ask`, which queries the cache. If that query fails, this may fall back to `directly`,
+    /// which uses the method from this process:
     ///
     /// - If the cache declines the query, the method is used directly.
     /// - If the cache fails or is unreachable, the method is used directly if this container can reach its location.

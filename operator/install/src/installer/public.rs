@@ -1,6 +1,7 @@
-//! Downloads providers on the default host from OpenTofu's registry.
+//! Redirects the downloads of providers on the default host, `registry.terraform.io`, to OpenTofu's registry.
 //!
-//! Only the `direct` method is redirected. Mirrors, `include` and `exclude` patterns, and states use the original address.
+//! Only the `direct` installation method, which contacts a registry, is redirected. Mirrors, `include` and `exclude`
+//! patterns, and states use the original address.
 
 use ashlar_addr::{Provider, Version};
 use ashlar_sources::PublicRegistry;

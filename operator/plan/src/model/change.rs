@@ -31,7 +31,8 @@ impl Importing {
 pub struct Change {
     /// The instance.
     pub address: ResourceInstance,
-    /// Set if the change applies to a deposed object. It is `None` for [`Action::CreateThenDelete`].
+    /// Set if the change applies to a *deposed* object, which has been replaced but not destroyed yet. It is `None` for
+    /// [`Action::CreateThenDelete`], which uses `depose_as` instead.
     pub deposed: Option<DeposedKey>,
     /// The instance's address before a move.
     pub previous_address: Option<ResourceInstance>,
@@ -125,7 +126,7 @@ impl Change {
 pub struct Invocation {
     /// The action.
     pub action: ActionInstance,
-    /// `None` if the user requested the invocation and it has no caller. Read it through [`Self::caller`].
+    /// `None` if the user requested the invocation, and it is not for any object. Read it through [`Self::caller`].
     pub trigger: Option<Trigger>,
     /// The provider configuration that runs the action.
     pub provider: ProviderConfig,

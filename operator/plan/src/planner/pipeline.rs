@@ -75,7 +75,8 @@ async fn validate_and_plan(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanRes
 async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanResult, Diags> {
     let (state, moves) = prepare_state(&inputs, hooks).await?;
 
-    // Only a minimal refresh can need more than one walk.
+    // A *walk* is one pass over the graph. A minimal refresh plans with the stored values of some objects, and repeats
+    // the walk if those values turn out to be outdated. Every other plan leaves this loop after one walk.
     let mut refresh = RefreshPolicy::new(&inputs.options, hooks);
     let mut walks = 0;
     let scheduled = loop {
@@ -107,8 +108,9 @@ async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanRes
 
 /// Walks the graph. If there is a cycle that the edges to orphans may have caused, walks it again without those edges.
 ///
-/// A module normally waits for its orphans. No expression can refer to an orphan, so these edges must not make a valid
-/// change impossible.
+/// An *orphan* is a resource that is in the state but no longer in the configuration. The dependents of a module
+/// normally wait for the module's orphans. No expression can refer to an orphan, so a cycle through these edges must
+/// not prevent the plan.
 async fn walk_avoiding_cycles(
     inputs: &Inputs<'_>,
     state: &State,
@@ -133,7 +135,7 @@ async fn walk_avoiding_cycles(
     scheduled
 }
 
-/// Builds the graph, walks it and orders the changes. A query has no steps.
+/// Builds the graph, walks it and orders the changes into steps. A query runs only `list` blocks, so it has no steps.
 async fn walk_and_schedule(
     inputs: &Inputs<'_>,
     state: &State,
@@ -167,8 +169,8 @@ async fn walk_and_schedule(
     let is_partial = inputs.query || !options.selection.is_whole();
     let full_graph = is_partial.then(|| build(Some(LAST_UNTARGETED_PASS)));
     let untargeted = full_graph.as_ref().unwrap_or(&graph);
-    // A cycle outside the targets is no error, but no dependencies can be computed from a cyclic graph, so the state
-    // would record none. The edges to orphans may be the cause, so try again without them.
+    // A cycle outside the targets is not an error. However, dependencies cannot be computed from a cyclic graph, so the
+    // state would record none. The edges to orphans may cause the cycle, so try again without them.
     if is_partial && orphan_edges == OrphanEdges::Include && untargeted.sorted_indexes().is_none() {
         let retry = walk_and_schedule(inputs, state, moves, hooks, refresh, OrphanEdges::Omit);
         return Box::pin(retry).await;

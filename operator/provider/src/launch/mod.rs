@@ -77,7 +77,8 @@ fn prepare(request: &LaunchRequest) -> Result<(), LaunchError> {
     for directory in &request.join {
         cgroup::join(directory).map_err(LaunchError::Cgroup)?;
     }
-    // Changing the user clears the parent-death signal, so it must come first.
+    // Applying the limits can change the user, which clears the parent-death signal. The signal is therefore set
+    // afterwards.
     request.limits.apply().map_err(LaunchError::Bounds)?;
     os::exit_with_parent().map_err(LaunchError::Limit)?;
 

@@ -6,10 +6,12 @@ use ashlar_addr::Provider;
 use ashlar_config::{Module, Tree};
 use ashlar_diag::{Diag, Sources, Span};
 
-/// Adds the provider's first declaration to an error about it, unless only the state uses the provider.
+/// Adds the provider's first declaration to an error about the provider. There is no declaration if only the state uses
+/// the provider.
 ///
-/// The span becomes the context, not the subject: Terraform gives these errors no range, and the operator does not
-/// retry an error that has only a subject.
+/// The span becomes the error's `context`, not its `subject`, for two reasons. Terraform gives these errors no source
+/// range. Also, the operator treats an error with a `subject` and no address as an invalid configuration, and does not
+/// retry it.
 pub(crate) fn with_declaration(tree: &Tree, provider: &Provider, mut diag: Diag) -> Diag {
     let mut members = tree.members.values();
     let declaration = members.find_map(|member| declaration(&member.module, provider));

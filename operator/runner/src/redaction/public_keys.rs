@@ -1,11 +1,11 @@
-//! Recognizes the text that a public key or a certificate shares with a secret without being a copy of it.
+//! Prevents a public key or a certificate from being mistaken for a secret with which it shares some lines.
 //!
 //! Each line of a multi-line secret is searched for separately, and some of those lines also occur in public text. A
 //! private key contains its public key, and certificates have their delimiters and issuers in common.
 //!
-//! `public_key_lines` finds such lines when a secret is registered. If only such lines match in a text,
-//! `are_in_public_keys` decides whether the text can be shown. The redactor uses both, and so does the operator's
-//! search for secrets in outputs.
+//! `public_key_lines` finds these shared lines when a secret is registered. If a text matches only shared lines,
+//! `are_in_public_keys` decides whether the text can be shown. The redactor uses both functions, and so does the
+//! operator's search for secrets in outputs.
 
 use std::{collections::BTreeSet, ops::Range, sync::LazyLock};
 

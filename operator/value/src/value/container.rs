@@ -27,7 +27,7 @@ pub(super) struct Summary {
     pub(super) unknown: bool,
     /// The greatest [`Value::depth`] of the members.
     pub(super) depth: u32,
-    /// The sum of the members' [`Value::weight`], plus the length of any keys.
+    /// The estimated size in bytes: the sum of the members' [`Value::weight`], plus the length of any keys.
     weight: u64,
 }
 

@@ -15,8 +15,8 @@ use crate::local::inputs;
 pub(crate) enum Scope {
     /// An error in any file stops the command.
     AllFiles,
-    /// Parses only the files that may contain a `backend` or `cloud` block, or all files if those have errors. For
-    /// commands that load the whole configuration later and report its errors then.
+    /// Parses only the files that may contain a `backend` or `cloud` block. If these files have errors, all files are
+    /// parsed. It suits commands that load the whole configuration later, and report its errors then.
     BackendFiles,
 }
 
@@ -55,13 +55,13 @@ fn detect_in_dialect(dir: &Path, dialect: Dialect, scope: Scope) -> anyhow::Resu
     })
 }
 
-/// Finds the backend in both dialects, because not every command knows which one applies. Fails if they find different
-/// backends. If the configuration is valid in only one dialect, that result is used.
+/// Finds the backend in both dialects, because not every command knows which dialect applies. Fails if the dialects
+/// have different backends. If the configuration is valid in only one dialect, that dialect's backend is used.
 pub(super) fn detect(dir: &Path, scope: Scope) -> anyhow::Result<Backend> {
-    let backend = detect_in_dialect(dir, Dialect::Terraform, scope)?;
-    let other = detect_in_dialect(dir, Dialect::OpenTofu, scope)?;
+    let terraform = detect_in_dialect(dir, Dialect::Terraform, scope)?;
+    let opentofu = detect_in_dialect(dir, Dialect::OpenTofu, scope)?;
 
-    let is_same = match (&backend, &other) {
+    let is_same = match (&terraform, &opentofu) {
         (Backend::Invalid(..), _) | (_, Backend::Invalid(..)) => true,
         (Backend::Absent, Backend::Absent) | (Backend::Remote(..), Backend::Remote(..)) => true,
         (Backend::Local(one), Backend::Local(other)) => one == other,
@@ -78,7 +78,7 @@ pub(super) fn detect(dir: &Path, scope: Scope) -> anyhow::Result<Backend> {
         );
     }
 
-    let backend = match (backend, other) {
+    let backend = match (terraform, opentofu) {
         // The dialect with fewer errors is probably the intended one.
         (Backend::Invalid(diags, _), Backend::Invalid(fewer, sources)) if fewer.len() < diags.len() => {
             Backend::Invalid(fewer, sources)

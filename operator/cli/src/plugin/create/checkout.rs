@@ -16,7 +16,7 @@ use ashlar_value::Dialect;
 use super::outline::Outline;
 use crate::{local::inputs::read_config, plugin::generated::relative_path};
 
-/// The facts that all directories of a checkout share. Each is determined only once.
+/// The facts that all directories of a checkout share. Each fact is determined only once.
 #[derive(Default)]
 pub(super) struct Repository {
     pub(super) root: PathBuf,
@@ -92,7 +92,8 @@ impl Checkout {
         }
     }
 
-    /// Follows links, and returns the path from the root of the repository, if it exists there.
+    /// Resolves `path` from this directory, following links. Returns the result relative to the root of the repository,
+    /// or `None` if it does not exist or is outside the repository.
     pub(super) fn resolve(&self, path: &str) -> Option<String> {
         let resolved = self.directory.join(path).canonicalize().ok()?;
         let inside = resolved.strip_prefix(&self.repository.root).ok()?;

@@ -3,8 +3,9 @@
 //! A commit status belongs to a commit, not to a pull request, so a success would still count after a change of the target
 //! branch. A pull request therefore gets up to two statuses, which differ in their name, or *context*:
 //!
-//! - The Repository's own context is posted only if a Workspace follows the target branch.
-//! - The context of the target branch, which extends the Repository's, records for which branch the commit was previewed.
+//! - The Repository's own context, such as `ashlar/infra`, is posted only if a Workspace *follows* the target branch,
+//!   which means that its source uses that branch.
+//! - The context of the target branch, such as `ashlar/infra/main`, records for which branch the commit was previewed.
 
 use std::collections::BTreeMap;
 
@@ -62,11 +63,12 @@ impl SharedStatuses {
         }
 
         let mut facts = vec![json!(status.head_commit)];
-        for WantedStatus { status, .. } in &statuses {
+        for wanted in &statuses {
+            let commit_status = &wanted.status;
             facts.extend([
-                json!(status.context),
-                json!(status.description),
-                json!(status.target_url),
+                json!(commit_status.context),
+                json!(commit_status.description),
+                json!(commit_status.target_url),
             ]);
         }
         facts.extend([
@@ -108,8 +110,8 @@ impl SharedStatuses {
 
     /// The contexts under which a pull request's result is posted.
     ///
-    /// On GitLab, the context of a followed target branch gets only a success. Any other status would stay in the
-    /// pipeline, and block the merge even after a change of the target.
+    /// On GitLab, if a Workspace follows the target branch, only a success is posted under that branch's context. Any
+    /// other status would stay in the pipeline, and block the merge even after a change of the target.
     fn contexts(&self, status: &PullRequestStatus, following: Following) -> Vec<String> {
         let blocks_pipeline = self.has_pipelines && status.result != PreviewResult::Succeeded;
 
@@ -131,8 +133,8 @@ impl SharedStatuses {
         };
 
         let mut wanted = Vec::new();
-        // No pull request with this head posts the Repository's context, but a status from an earlier
-        // target may remain there.
+        // If no pull request with this head posts the Repository's context, a status from an earlier target branch may
+        // remain under that context. Overwrite it, so that an old success does not allow the merge.
         if result(&self.context).is_none() {
             let (state, message) = match self.has_pipelines {
                 true => (StatusState::Failure, RETARGETED),
@@ -159,8 +161,8 @@ impl SharedStatuses {
             });
         }
 
-        // Post a success for the target branch before the one for the Repository, which allows the merge. A merged
-        // commit then always shows for which branch it was previewed.
+        // A success under the Repository's context allows the merge, so post it after the status for the target branch.
+        // A merged commit then always shows for which branch it was previewed.
         if wanted
             .first()
             .is_some_and(|first| first.status.state == StatusState::Success)

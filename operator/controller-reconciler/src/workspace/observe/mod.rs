@@ -1,4 +1,5 @@
-//! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
+//! Turns a *snapshot*, the data that a reconcile has read, into an *observation*, the facts on which the gate decides.
+//! Pure: it reads no clock and changes nothing outside its result.
 //!
 //! The modules in `stages` run in order. Each adds to the *draft status*, which the reconcile publishes at its end, and
 //! returns what the later stages need. The stages call the other modules:
@@ -151,13 +152,11 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     }
 }
 
-/// The digests that approvals or rejections may already name.
+/// The digests that approvals or rejections may already name. They belong to the latest plan that was not applied, the
+/// plan that the spec approves, merged previews and rejected plans.
 ///
-/// Releases compute digests differently. A new plan keeps one of these digests if an earlier release would have given
-/// it that digest, so that the decisions on it still count.
-///
-/// They belong to the latest plan that was not applied, the plan that the spec approves, merged previews and rejected
-/// plans.
+/// Releases of Ashlar compute digests differently. If an earlier release would have given a new plan one of these
+/// digests, the plan keeps that digest. Its approvals and rejections then still count after an upgrade.
 fn known_digests(
     workspace: &Workspace,
     status: &WorkspaceStatus,
@@ -174,8 +173,9 @@ fn known_digests(
         known.extend(previewed_digests(workspace, decisions).cloned());
     }
 
-    // A plan that a later one has replaced gets its digest back only if it was rejected. The cause of the replacement
-    // may be another destination, such as an account, that the old digest does not cover.
+    // Omit the digests of plans that a later plan has replaced. The later plan may use another destination, such as
+    // another account, and the old digest may not cover that. An old approval must then not count. Rejected digests are
+    // added afterwards, so a rejection always counts.
     known.retain(|digest| !replaced.contains(digest));
     if let Some(decisions) = decisions {
         known.extend(rejected_digests(decisions).cloned());

@@ -1,4 +1,7 @@
-//! Saves the names of the withheld outputs together with each state of an apply, so that no crash can publish one.
+//! Saves the names of the withheld outputs together with each state of an apply.
+//!
+//! An output is *withheld* if it contains a secret although it is not marked as sensitive. If the names were saved
+//! separately, a crash between the two writes could cause such an output to be published.
 
 use ashlar_controller_model::states::state_record::StateRecord;
 use ashlar_diag::Diags;

@@ -13,7 +13,10 @@ use ashlar_store::Recovered;
 use super::access::{Access, decode, missing};
 use crate::run::context::session::{RunSession, require_inputs};
 
-/// Returns the state to plan against instead of `own`, if this plan is a trial. That state is never saved.
+/// If this plan is a trial, returns the backend's state, which the plan uses instead of the Workspace's `own` state.
+/// The backend's state is never saved.
+///
+/// `warning` is set if `terraform.workspace` has another value in HCP Terraform than in Ashlar.
 pub(in crate::run) async fn read(
     session: &RunSession,
     own: &Recovered,
@@ -28,10 +31,10 @@ pub(in crate::run) async fn read(
     let access = Access::open(session, &params.configuration, inputs).await?;
     let backend = access.backend()?;
     let location = backend.location();
-    let doubt = access
+    let name_mismatch = access
         .wait(&backend, backend.check_selection(&access.bundle))
         .await?;
-    *warning = doubt.map(|detail| Diag::warning("The Terraform workspace has another name", detail));
+    *warning = name_mismatch.map(|detail| Diag::warning("The Terraform workspace has another name", detail));
 
     let object = access.read(&backend).await?.ok_or_else(|| missing(location))?;
     let found = Recovered {

@@ -1,4 +1,7 @@
 //! Watches the kinds that Workspaces read, and triggers the reconciles and validations that a change affects.
+//!
+//! A *validation* updates the status or annotations of an object that no reconcile covers, such as a PlanPolicy. The
+//! *readers* of an object are the Workspaces that reference it.
 
 use std::time::Duration;
 
@@ -30,7 +33,7 @@ use tokio::task::JoinSet;
 use super::{Watched, Watches, object_key};
 use crate::manager::job::orphans::sweep;
 
-/// Validation lists all namespaces, so their changes are collected for this long.
+/// The delay between a change to a namespace and its validations. They list all namespaces, so changes are batched.
 const NAMESPACE_DELAY: Duration = Duration::from_secs(3);
 
 impl Watches {
@@ -106,7 +109,8 @@ impl Watches {
         let workspace = approval.spec.workspace.clone();
         let key = approvals::watch_key(&namespace, &workspace);
 
-        // The plugin sets the label after it has read the Workspace. Without the label, the Workspace may not exist.
+        // The plugin sets the label after it has read the Workspace. Without the label, the Workspace may not exist. A
+        // new PlanApproval also needs the annotation with its original UID, which identifies a restored copy.
         if !approval.labels().contains_key(WORKSPACE_LABEL) || approval.lacks_original_uid() {
             self.validate(Task::Approvals { namespace, workspace });
         }
@@ -134,7 +138,8 @@ impl Watches {
         }
     }
 
-    /// Watches a kind that may not be installed or permitted. Reconciles report that, so it is not logged here.
+    /// Watches a kind that may not be installed, or that the operator may not read. Reconciles report both cases, so
+    /// they are not logged here.
     ///
     /// `observe` handles a changed object, and returns the key of the Workspaces to reconcile.
     async fn watch_optional<K: Watched<DynamicType = ()>>(
@@ -192,7 +197,8 @@ impl Watches {
 
 /// Whether the error means that the API server does not serve the resource.
 ///
-/// After a successful list, a watcher only resumes its watch. The removal of an API version then appears as a failed watch.
+/// After a successful list, a watcher reconnects without listing again. If the API version is removed later, the 404
+/// therefore comes from the watch request.
 fn is_not_served(error: &watcher::Error) -> bool {
     use watcher::Error::{InitialListFailed, WatchStartFailed};
     matches!(

@@ -96,7 +96,7 @@ fn format_list(args: &Args<'_>) -> Result<Value, FuncError> {
     let columns: Vec<Column<'_>> = values.iter().map(Column::of).collect();
     let count = row_count(&columns)?;
 
-    // An unknown tuple has a certain length, but still makes the result unknown.
+    // An unknown tuple has a known length, so its column is not `Undecided`. It still makes the result unknown.
     let has_undecided_column = columns.iter().any(|column| matches!(column, Column::Undecided));
     if values.iter().any(shape::is_opaque) || has_undecided_column {
         return Ok(Value::unknown(Type::list(Type::String)));

@@ -1,10 +1,10 @@
-//! Splits a format string into literal text and verbs.
+//! Splits a format string into literal text and *verbs*, which are placeholders such as `%s` or `%-8.2f`.
 
 use crate::support::scan::Scanner;
 
 pub(super) enum Piece<'a> {
     Literal(&'a str),
-    /// A verb and the number of its value, which is at least 1.
+    /// A verb, and the position of the value that it formats. The first value after the format string is number 1.
     Verb(Verb<'a>, usize),
     /// A percent sign that does not start a verb.
     Invalid,

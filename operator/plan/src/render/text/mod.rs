@@ -40,8 +40,8 @@ use crate::{
 
 /// The marks that hide a value in the text, although it is not sensitive in the state.
 ///
-/// Unlike a plain sensitive mark, they never cause the warning that a value becomes or stops being sensitive. They are
-/// recognized by the ephemeral mark, which no planned value has.
+/// Unlike a plain sensitive mark, these marks never cause the warning that a value becomes or stops being sensitive.
+/// The renderer distinguishes the two by the ephemeral mark, which no planned value has.
 pub fn display_mask() -> Marks {
     Marks::SENSITIVE.union(Marks::EPHEMERAL)
 }

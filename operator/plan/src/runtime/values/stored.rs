@@ -1,6 +1,6 @@
 //! Builds a resource's value from the state, for instances that are not planned.
 //!
-//! Refresh-only, targeted and destroy runs use this, as does the console. Behavior reference: Terraform
+//! Refresh-only, targeted and destroy runs use this, as does the `console` command. Behavior reference: Terraform
 //! `internal/terraform/evaluate.go`.
 
 use std::collections::BTreeMap;
@@ -34,8 +34,8 @@ pub fn stored_value(
     Ok(assemble(config, instances, &schema.block.ty()))
 }
 
-/// The value of `resource` in a targeted run: the `known` instances, and the other stored ones unless `is_gone` is
-/// true.
+/// The value of `resource` in a targeted run. It combines the `known` instances with the remaining instances in the
+/// state, except those for which `is_gone` returns true.
 pub fn merge_with_state(
     schemas: &Schemas,
     state: &State,

@@ -27,7 +27,7 @@ pub(crate) enum Estimate {
     Inconclusive,
 }
 
-/// A known value, no part of which is unavailable.
+/// A known value, no part of which is masked or unknown.
 #[derive(Clone)]
 pub(crate) struct Constant(pub(super) Rc<dyn Val>);
 
@@ -132,7 +132,7 @@ impl Estimate {
         self.concatenation(other)
     }
 
-    /// A list of any elements of two lists. It is inconclusive unless both are lists.
+    /// A list of any length, whose elements come from either list. It is inconclusive unless both estimates are lists.
     pub(super) fn concatenation(&self, other: &Self) -> Self {
         match (self.elements(), other.elements()) {
             (Some(first), Some(second)) => Self::list_of(first.into_iter().chain(second)),
@@ -141,7 +141,8 @@ impl Estimate {
     }
 }
 
-/// Equal constants are interchangeable. CEL's own equality is too weak for that, because `1 == 1.0`.
+/// Two constants are equal only if one can replace the other. CEL's own equality does not ensure that, because it has
+/// `1 == 1.0`.
 impl PartialEq for Constant {
     fn eq(&self, other: &Self) -> bool {
         let scalar = Scalar::of(&*self.0);

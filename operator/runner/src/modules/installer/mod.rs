@@ -1,7 +1,10 @@
 //! Installs remote modules for the CLI.
 //!
+//! A *package* is the download that contains a module. Its *pin* records the version and digest that were selected for
+//! a module call.
+//!
 //! A package is copied to `.terraform/modules/CALL`, where functions and providers read its files. The configuration
-//! itself is read from the cache, so it matches the pin even if the copy is edited.
+//! itself is read from the download cache, so it matches the pin even if the copy is edited.
 //!
 //! If `terraform init` has already installed a module, the installer can *adopt* it instead: the module is then read in
 //! place, and never downloaded or modified.
@@ -64,8 +67,8 @@ impl fmt::Debug for ModuleInstaller {
 }
 
 impl ModuleInstaller {
-    /// Creates an installer that honors each of the `stored` pins while it satisfies its call. `connect` is called at
-    /// most once, when the first package is needed.
+    /// Creates an installer. It uses a `stored` pin as long as the pin satisfies the source and version of its module
+    /// call. `connect` is called at most once, when the first package is needed.
     pub fn new(
         connect: impl Fn() -> Result<(Fetcher, Keyring), FetchError> + Send + Sync + 'static,
         stored: Pins,
@@ -94,7 +97,8 @@ impl ModuleInstaller {
         Self { inner, adopts: false }
     }
 
-    /// Uses the modules that `terraform init` installed for the same source and an allowed version, in place of any pin.
+    /// Adopts each module that `terraform init` installed for the same source and an allowed version, even if the call
+    /// has a pin.
     #[must_use]
     pub fn adopting_installed(self) -> Self {
         Self { adopts: true, ..self }
@@ -155,8 +159,10 @@ impl ModuleInstaller {
         let record = manifest::find(installed, &call, request)?;
 
         // An adopted module has no digest in the plan. If the directory is really a copy of the pinned package, install
-        // it as usual, so that the plan records one. That requires the pin to name the same source and version, the
-        // directory and the download to have the pin's digest, and the files to be unmodified.
+        // it as usual, so that the plan records a digest. The directory is such a copy if:
+        // - the pin names the same source and version,
+        // - the directory and the download both have the pin's digest, and
+        // - the files are unmodified.
         if let Some(pin) = self.inner.stored.get(&call)
             && pin.source == package_name(request.source)
             && pin.version == record.version

@@ -126,7 +126,8 @@ impl StoreError {
         self.status().is_some_and(Status::is_already_exists)
     }
 
-    /// Whether the object already exists, or has changed. A quota conflict says nothing about the object, and is transient.
+    /// Whether the object already exists, or has changed. A quota conflict has the same status code, but is excluded:
+    /// it says nothing about the object, and is transient.
     pub(crate) fn is_conflict(&self) -> bool {
         self.code() == Some(409) && !self.is_transient()
     }
@@ -276,8 +277,8 @@ pub(crate) async fn list_names<K: Object>(api: &Api<K>, params: &ListParams) -> 
     Ok(list.into_iter().filter_map(|metadata| metadata.name).collect())
 }
 
-/// Tries once to replace the resource version that `desired` names, or to create the object if it names none.
-/// `verb` describes a replacement in an error.
+/// Tries once to write `desired`. If it has a resource version, it replaces that version of the object. Otherwise the
+/// object is created. `verb` describes a replacement in an error.
 pub(crate) async fn put<K: Object>(api: &Api<K>, verb: Verb, name: &str, desired: &K) -> StoreResult<K> {
     let object = describe(api, name);
     let params = write_params();

@@ -107,7 +107,7 @@ pub(in crate::plugin::create) fn credential_variable(ty: &str, name: &str) -> Op
         .map(|(_, variable)| *variable)
 }
 
-/// Whether a file sets nothing but arguments of the module's backend.
+/// Whether all `names`, which a file assigns, are arguments of the module's backend.
 pub(in crate::plugin::create) fn accepts_all(module: &RootModule, names: &BTreeSet<String>) -> bool {
     arguments(module).is_some_and(|arguments| {
         names.iter().all(|name| {

@@ -3,8 +3,8 @@
 //!
 //! A value is *withheld* if it does not come from committed files, and so may be a secret. `terragrunt render` returns
 //! the text with such values filled in, and `redact` locates them. Each becomes a *hole*, which a marker fills so that
-//! the text can be parsed. The syntax around the hole then determines its replacement. If there is none, as in a
-//! block's label, the whole file is withheld.
+//! the text can be parsed. The syntax around the hole then determines its replacement. If no replacement is possible,
+//! as in a block's label, the whole file is withheld.
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -28,7 +28,8 @@ use crate::plugin::create::{note::Note, words::words};
 pub(super) struct Extracted {
     /// The provenance of each value that a new variable replaces, by the variable's name.
     pub(super) variables: BTreeMap<String, Provenance>,
-    /// The origins of each argument that was removed from a `backend` block, which cannot use variables.
+    /// The arguments that were removed from a `backend` block, each with the reasons to withhold it. That block cannot
+    /// use variables.
     pub(super) backend: BTreeMap<String, Origins>,
 }
 
@@ -140,7 +141,7 @@ fn mark_holes<'a>(segments: &'a [Segment]) -> (String, Vec<Hole<'a>>) {
     (text, holes)
 }
 
-/// Replaces each withheld value with a new variable. Returns `None` if one is in a place where a variable cannot be.
+/// Replaces each withheld value with a new variable. Returns `None` if a value is in a place that allows no variable.
 fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> Option<String> {
     let (mut text, holes) = mark_holes(segments);
     if holes.is_empty() {

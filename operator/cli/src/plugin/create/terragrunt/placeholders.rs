@@ -49,7 +49,8 @@ impl Placeholders {
 
     /// If a function's argument is an output, makes its placeholder the kind of collection that the function needs.
     pub(super) fn add_arguments(&mut self, function: &str, arguments: &[Provenance]) {
-        // Using an element creates its collection: an index creates a list of that length, and a name creates an object.
+        // `add` creates a collection when it sees a reference to an element, so this function makes up such a
+        // reference. An index creates a list that has that index, and a name (`TEXT`) creates an object.
         const FIRST_INDEX: &str = "0";
         /// Makes the list long enough for the usual bounds of `slice`.
         const LARGE_INDEX: &str = "15";

@@ -1,8 +1,8 @@
 //! Converts `remote_state` to `spec.state.backend`.
 //!
-//! The conversion of a Terragrunt unit calls [`select`] before it reads the module, because that step can add a file
+//! The conversion of a Terragrunt unit calls [`select`] before it reads the module, because `select` can add a file
 //! with a `backend` block. It calls [`convert`] afterwards. A setting that may be a secret is *withheld*: a note names
-//! it, and its value is not printed.
+//! the setting, but its value is not printed.
 
 use std::collections::BTreeMap;
 
@@ -23,12 +23,14 @@ use crate::plugin::{
 /// The backends from which the operator can read a state. They are the values of `spec.state.backend.type`.
 const READABLE: [&str; 6] = ["s3", "gcs", "azurerm", "http", "kubernetes", "remote"];
 const UNREADABLE: [&str; 6] = ["local", "consul", "cos", "oci", "oss", "pg"];
-/// The beginnings of the options with which Terragrunt creates the storage. Terraform does not receive them.
+/// The name prefixes of the options with which Terragrunt creates the storage. Terraform does not receive these
+/// options.
 const BOOTSTRAP_OPTIONS: &str = "accesslogging_ bucket_sse_ disable_aws_client_checksums disable_bucket_update \
     dynamodb_table_tags enable_bucket_policy_only enable_lock_table_ssencryption gcs_bucket_labels location project \
     s3_bucket_tags skip_accesslogging_ skip_bucket_";
 
-/// Returns the type of the backend if `remote_state` takes effect, and replaces the file that Terragrunt overwrites.
+/// Returns the type of the backend if `remote_state` takes effect. Where necessary, it adds a file with an empty
+/// `backend` block in place of the file that Terragrunt generates.
 pub(super) fn select(unit: &Unit, workdir: &mut Workdir, notes: &mut Vec<Note>) -> Option<&'static str> {
     let block = &unit.rendered["remote_state"];
     let ty = READABLE
@@ -43,9 +45,9 @@ pub(super) fn select(unit: &Unit, workdir: &mut Workdir, notes: &mut Vec<Note>) 
             return None;
         }
 
-        // The generated file may replace a backend block if the module has that file, if the module's files are
-        // unknown, or if it is an override file. An empty block then takes its place, and `convert` supplies the
-        // settings.
+        // Terragrunt's generated file may replace the module's own backend block. That is possible if the module has a
+        // file with this path, if the module's files are unknown, or if the path names an override file. The Workspace
+        // then gets an empty block at that path, and `convert` supplies the settings.
         let may_replace = workdir.contains(path) || workdir.module.is_none() || path.contains("override.");
         // A backend that the operator cannot read always gets a block. That block stops the operator from managing the unit
         // with an empty state.
@@ -132,7 +134,8 @@ fn copy_settings(unit: &Unit, ty: &str, backend: &mut Backend, withheld: &mut BT
     }
 }
 
-/// Adds a note for each withheld setting, and a placeholder for those that the backend must not do without.
+/// Reports each withheld setting in a note. A setting that was withheld because of its origins also gets a placeholder,
+/// unless it is a credential.
 fn explain_withheld(
     ty: &str,
     withheld: BTreeMap<String, Origins>,

@@ -1,4 +1,4 @@
-//! Checks the user's permissions before an adoption writes anything.
+//! Checks the user's permissions before the plugin writes anything to adopt a state.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +14,10 @@ const SECRETS: Kind = ("", "secrets");
 const LEASES: Kind = ("coordination.k8s.io", "leases");
 const WORKSPACES: Kind = ("ashlar.dev", "workspaces");
 
-/// Verbs on a resource in a namespace.
+/// A namespace, a resource, and the verbs that the user needs on that resource.
 pub(super) struct Rule<'a>(&'a str, Kind, &'static [&'static str]);
 
+/// The permissions needed to move a state from the namespace `source` to the namespace `target`.
 pub(super) fn for_move<'a>(source: &'a str, target: &'a str) -> Vec<Rule<'a>> {
     vec![
         Rule(source, SECRETS, &["get", "list", "update", "delete"]),

@@ -55,13 +55,13 @@ pub(super) fn explain_failure(mut error: RunError, params: &PreviewParams) -> Ru
     error
 }
 
-/// Adds the deferred deletions and replacements to `changes`, and returns their number. The plan after the
-/// merge does not defer them.
+/// Adds the deferred deletions and replacements to `changes`, and returns their number. They count already, because the
+/// variables are known after the merge, and that plan does not defer them.
 pub(super) fn add_deferred_destructions(plan: &Plan, changes: &mut ChangeSet) -> i64 {
     let deferred = plan.deferred.iter().map(|deferred| &deferred.change);
     let destroyed = deferred.filter(|change| change.action.destroys());
     let mut addresses: BTreeSet<_> = destroyed.map(|change| change.address.to_string()).collect();
-    // A replacement that creates first can defer only its deletion.
+    // A replacement that creates first can be planned with only its deletion deferred. Do not count it twice.
     for change in plan.changes.iter().filter(|change| change.action.destroys()) {
         addresses.remove(&change.address.to_string());
     }
@@ -76,8 +76,14 @@ pub(super) fn add_deferred_destructions(plan: &Plan, changes: &mut ChangeSet) ->
 /// Corrects the results of the `Deny` rules with a second plan, in which the unknown variables have their
 /// current values.
 ///
-/// An unknown value does not record its origin, and rules do not see deferred changes. The second plan shows
-/// which rules need other unknown values, and which deny a change that the variables defer.
+/// The second plan answers two questions that the provisional plan cannot:
+///
+/// - Does an inconclusive rule need only the unknown variables, or other unknown values too? An unknown value does not
+///   record its origin.
+/// - Does a rule deny a deferred change? Rules do not see deferred changes.
+///
+/// `deferred` has the addresses of the deferred changes. `awaiting_values` has the rules that are inconclusive only
+/// because they need unknown values.
 pub(super) async fn revise_rules(
     session: &RunSession,
     params: &PreviewParams,
@@ -124,7 +130,8 @@ pub(super) async fn revise_rules(
     ));
 }
 
-/// One warning for the `Deny` rules that did not see the `deferred` addresses, attributed to the first of them.
+/// One warning for all `Deny` rules that did not see the `deferred` addresses. It is reported under the name of the
+/// first such rule.
 ///
 /// `only` lists those rules as `POLICY/RULE`. `None` means all.
 fn warn_unchecked(
@@ -159,7 +166,7 @@ fn warn_unchecked(
     })
 }
 
-/// Whether the result is that of a `Deny` rule which only lacks unknown values.
+/// Whether the result belongs to a `Deny` rule that is inconclusive only because it needs unknown values.
 fn is_undecided(result: &RuleResult, awaiting_values: &RuleSet) -> bool {
     result.effect == RuleEffect::Deny && awaiting_values.contains(result)
 }
@@ -178,7 +185,7 @@ async fn results_with_current_values(
         return Some(Default::default());
     }
 
-    // An output includes its type, so parsing it needs no configuration.
+    // The values come from outputs, which are encoded with their types. Parsing them needs no configuration.
     let variables = variables::parse(
         &Vec::new(),
         Dialect::default(),
@@ -229,7 +236,8 @@ fn revise(
     };
     let is_same = |one: &RuleResult, other: &RuleResult| one.policy == other.policy && one.rule == other.rule;
 
-    // A rule that only lacks the unknown variables does not deny the preview.
+    // If the second plan is enough to decide a rule, the rule needed only the unknown variables. It then warns instead
+    // of denying the preview.
     for result in results
         .iter_mut()
         .filter(|result| is_undecided(result, awaiting_values))

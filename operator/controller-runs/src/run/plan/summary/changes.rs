@@ -1,7 +1,7 @@
 //! Lists the changes of a plan as actions and addresses, for the gate. Pure.
 //!
 //! The reconciler compares these lists with the Workspace's *holds*, which are the changes that need approval whichever
-//! plan contains them. It also holds the changes that follow from [`Losses`].
+//! plan contains them. The reconciler also creates holds for the changes that follow from [`Losses`].
 
 use std::collections::BTreeSet;
 
@@ -22,13 +22,14 @@ use crate::run::context::session::RunSession;
 
 /// The addresses whose changes may not be intended.
 pub(crate) struct Losses {
-    /// The missing objects that may be in another account.
+    /// The objects that the refresh did not find, possibly because their provider uses the wrong account.
     pub(crate) objects: BTreeSet<String>,
-    /// The deletions that may result from a lost file.
+    /// The deletions that may result from a file that the operator lost, or from a moved working directory.
     pub(crate) deletions: BTreeSet<String>,
 }
 
-/// Describes `plan` for the gate. `minimal_since` is the time of the last full refresh, if the plan relies on it.
+/// Describes `plan` for the gate. If the plan skipped the refresh of some objects, `minimal_since` is the time of the
+/// last full refresh.
 pub(crate) fn contents(
     session: &RunSession,
     plan: &Plan,

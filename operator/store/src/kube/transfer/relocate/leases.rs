@@ -20,9 +20,11 @@ use crate::{
 
 const SUMMARY: &str = "Failed to delete the Lease of a moved state";
 
-/// Deletes the unused Leases of the states whose suffix has this prefix. Returns false if one is still in use.
+/// Deletes the unused Leases of the states whose suffix starts with `suffix_prefix`. Returns false if a Lease is still
+/// in use.
 ///
-/// No fencing number is lost, because the state and its journal record it too.
+/// A Lease holds the *fencing number*, with which the writes of an earlier lock holder are rejected. Deleting the Lease
+/// does not lose that number, because the state and its journal record it too.
 pub async fn delete_unused_leases(
     client: &Client,
     presence: &Presence,
@@ -44,7 +46,7 @@ pub async fn delete_unused_leases(
         }
 
         if !is_unlocked(client, &slot).await? {
-            // An expired lock is taken over by the usual rules.
+            // The lock may have expired. Try to take it over as a run would, and then delete its Lease.
             match lock(client, presence, &slot, namespace).await? {
                 LockAttempt::Held(expired) => expired.delete().await?,
                 LockAttempt::Busy(_) => is_complete = false,
