@@ -1,4 +1,6 @@
-//! Reads the ConfigMaps and Secrets that a check refers to.
+//! Reads the ConfigMaps and Secrets that a check refers to, which are its *sources*.
+//!
+//! The result is a *snapshot*: the files and environment variables that the check's Job receives.
 
 use ashlar_api::{Check, CheckSource};
 use ashlar_controller_model::reporting::message::api_error;
@@ -10,7 +12,8 @@ use crate::{
     snapshot::{Entries, Snapshot},
 };
 
-/// The size limit of a snapshot. It is stored with the ticket in one Secret, which holds 1 MiB.
+/// The size limit of a snapshot. A Secret holds 1 MiB, and the snapshot shares one with the *ticket*, which permits the
+/// Job to fetch the plan.
 const MAX_BYTES: usize = 1_000_000;
 
 pub(crate) struct Sources {
@@ -22,7 +25,7 @@ pub(crate) struct Sources {
 /// Why a check has no snapshot.
 pub(crate) struct SourceError {
     pub(crate) cause: String,
-    /// Whether only the read failed, so that the ConfigMaps and Secrets may be intact and unchanged.
+    /// Whether a request failed and a retry may succeed. The ConfigMaps and Secrets themselves may then be unchanged.
     pub(crate) is_temporary: bool,
 }
 
@@ -53,7 +56,8 @@ pub(crate) fn is_denied(error: &kube::Error) -> bool {
     matches!(error, kube::Error::Api(status) if matches!(status.code, 403 | 404))
 }
 
-/// The cause of an inconclusive result after a request in the namespace for checks.
+/// Describes a failed API request in `namespace`, the namespace for checks. The text explains why the check's result is
+/// inconclusive.
 pub(crate) fn request_failure(action: &str, namespace: &str, error: &kube::Error) -> String {
     let cause = format!("the operator failed to {action} ({:.500})", api_error(error));
     if !is_denied(error) {

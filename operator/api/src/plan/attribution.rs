@@ -89,7 +89,8 @@ pub struct SpecEdit {
     pub user: String,
     /// Generation in which the operator saw the edit.
     pub generation: i64,
-    /// True if a plan with targets or exclusions has covered the edit. Only a plan without them names the user again.
+    /// True if a plan with targets or exclusions has covered the edit. Later plans list the user as an author only if
+    /// they have no targets or exclusions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub partially_applied: bool,
 }

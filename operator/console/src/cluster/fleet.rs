@@ -1,4 +1,5 @@
-//! Keeps the summaries of many Workspaces or Runs current with a watch. Each user has their own, with their own credentials.
+//! Keeps the summaries of many Workspaces or Runs current with a watch. Each user has separate watches, which use that
+//! user's credentials.
 //!
 //! A *fleet* is the watched objects of one kind in one namespace, or in the whole cluster.
 
@@ -25,9 +26,9 @@ use super::{
 };
 use crate::problem::{Problem, Result};
 
-/// A watch outlasts the last page that uses it by this long.
+/// A watch continues for this long after the last request that used it.
 const IDLE_TIME: Duration = Duration::from_secs(120);
-/// After this time, a page shows the objects that have been listed so far.
+/// How long a web page waits for the complete list. It then shows the objects that have been listed so far.
 const LIST_PATIENCE: Duration = Duration::from_millis(500);
 const LIST_PAGE_SIZE: usize = 500;
 
@@ -60,7 +61,7 @@ pub(crate) struct Fleets<T: Row>(Arc<Mutex<BTreeMap<Scope, Entry<T>>>>);
 
 struct Entry<T: Row> {
     snapshot: Sender<Snapshot<T>>,
-    /// The user's latest credentials, so that the watch outlasts a token.
+    /// The user's latest credentials. Each request replaces them, so that the watch continues after a token expires.
     access: Arc<Mutex<Access>>,
     used_at: Instant,
 }

@@ -3,11 +3,12 @@
 //! The baseline is part of the record that is stored with the state, so it is a stored format. It answers questions that
 //! the state itself cannot:
 //!
-//! - Does a change revert drift that an earlier apply saved to the state? See `drift`, whose entries follow a moved object.
+//! - Does a change revert drift that an earlier apply saved to the state? See `drift`.
 //! - Is an object gone, or does its provider now use another account? See `providers`.
-//! - Which outputs contain a secret without being sensitive? See `withheld`.
-//! - Has the configuration gained a setting such as `prevent_destroy` or `destroy = false`? A destroy from an earlier
-//!   configuration must then stop instead of ignoring it. See `protected` and `destroy_settings`.
+//! - Which outputs are *withheld*, because they contain a secret without being sensitive? See `withheld`.
+//! - Has the configuration gained a setting such as `prevent_destroy` or `destroy = false` since the last apply? A
+//!   destroy that uses the earlier configuration would ignore that setting, so it must stop. See `protected` and
+//!   `destroy_settings`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +30,8 @@ pub type KnownDrift = BTreeMap<String, BTreeMap<String, String>>;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Baseline {
-    /// The drift that an apply saved to the state without correcting it, so that later plans still recognize it.
+    /// The drift that an apply saved to the state without correcting it, so that later plans still recognize it. If an
+    /// object moves to another address, its entry moves too.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub drift: KnownDrift,
     /// The first address whose drift is in the state, but did not fit into `drift`. Any address that sorts after it may
@@ -50,26 +52,31 @@ pub struct Baseline {
     /// plan may lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protected: Option<String>,
-    /// A short hash for each `destroy = false` and destroy event of a resource, which the last applied plan may also lack.
-    /// A failed plan also adds hashes for `prevent_destroy`, and for the settings that it finds in the text of a
-    /// configuration that does not load.
+    /// A short hash for each resource setting that a destroy must not ignore: `destroy = false`, or an action that a
+    /// destroy triggers. As with `protected`, the last applied plan may lack these settings.
+    ///
+    /// A failed plan also adds hashes for `prevent_destroy`. If the configuration does not load, the plan searches its
+    /// text for the settings.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub destroy_settings: BTreeSet<String>,
     /// The outputs that contain a secret without being sensitive. Each save of an apply updates this in the same write.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub withheld: Withheld,
     /// A keyed hash of the files that the last apply wrote and had to store for later runs, if there were any. A plan
-    /// compares it with the stored files, to notice that they are lost. It is `unfinished` until the apply stores them.
+    /// compares it with the stored files, to notice that they are lost. Until the apply has stored the files, the value
+    /// is the word `unfinished`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub files: Option<String>,
-    /// The namespace and name of an earlier owner, in whose working directory the last complete plan was created.
+    /// `NAMESPACE/NAME` of the deleted Workspace that created the last complete plan. It identifies the working
+    /// directory of that plan, which differs between Workspaces.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub former_directory: Option<String>,
     /// Whether the state was last planned from a Flux artifact. After a plan from another source it is false, and only
     /// a plan without targets or exclusions makes it true again. `None` if no plan has recorded its source.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_from_flux: Option<bool>,
-    /// While `is_from_flux` is false, the [`limits`] of the last plan that used a Flux artifact with targets or exclusions.
+    /// The [`limits`] of the last plan that used a Flux artifact and had targets or exclusions. Set only while
+    /// `is_from_flux` is false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub flux_limits: Option<String>,
     /// The names of the latest Workspaces that were deleted without destroying this state, newest first. Dependents may
@@ -112,7 +119,8 @@ impl Baseline {
         self.flux_limits = if is_switching_to_flux { limits } else { None };
     }
 
-    /// Whether a plan from a Flux artifact would be the first with these settings, after a plan from another source.
+    /// Whether the state was planned from a source other than Flux, and `flux_limits` records no later plan from Flux
+    /// with these `settings`.
     pub fn is_new_to_flux(&self, settings: &PlanSettings) -> bool {
         self.is_from_flux == Some(false)
             && self

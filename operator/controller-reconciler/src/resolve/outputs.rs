@@ -44,8 +44,8 @@ pub(crate) struct ReferencedOutputs {
 
 /// Reads the state of each *producer*, a Workspace whose outputs `spec` references.
 ///
-/// The client `tenant` has the permissions of the reading Workspace. It reads a state unless the producer lists
-/// `namespace` in `spec.outputs.shareWith`. In that case, the client `operator` reads it.
+/// `namespace` is that of the reading Workspace. If the producer lists it in `spec.outputs.shareWith`, the client
+/// `operator` reads the state. Otherwise the client `tenant` does, which has the permissions of the reading Workspace.
 pub(crate) async fn read(
     operator: &Client,
     tenant: &Client,
@@ -102,8 +102,8 @@ fn check_state(
     stored: &Recovered,
     namespace: &str,
 ) -> Result<(), OutputsError> {
-    // The producer has no state of its own before its cut-over. That must be an error, or an optional reference would
-    // silently fall back to the variable's default.
+    // The producer has no state of its own until its *cut-over*, which copies the state from its Terraform backend.
+    // That must be an error, or an optional reference would silently fall back to the variable's default.
     if producer
         .status
         .as_ref()

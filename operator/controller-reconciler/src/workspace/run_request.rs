@@ -43,7 +43,10 @@ pub(crate) struct PlanSource {
 }
 
 impl Requester<'_> {
-    /// A request without a precondition, which handles no annotation. `keyring` opens the state.
+    /// Builds the request for `work`. `keyring` has the keys that decrypt the state.
+    ///
+    /// Two fields are left empty for the caller: the `precondition`, which the reconciler confirms once the run holds
+    /// the lock, and the `annotations` with the user requests that the run handles.
     pub(crate) fn request(self, work: Work, keyring: Keyring, now: Timestamp) -> RunRequest {
         let spec = &self.workspace.spec;
         let review = ReviewContext {
@@ -87,7 +90,7 @@ impl Requester<'_> {
         }
     }
 
-    /// An ordinary plan: it refreshes everything, and is no periodic check.
+    /// The parameters of an ordinary plan, which refreshes everything and is not a periodic drift check.
     pub(crate) fn plan(self, kind: PlanKind, source: PlanSource, rules: &Rules) -> PlanParams {
         PlanParams {
             scope: PlanScope {

@@ -39,7 +39,8 @@ impl LockedState {
         Self::acquire_for(session, operation, None).await
     }
 
-    /// Like [`Self::acquire`], but claiming the state makes `successor` its owner.
+    /// Like [`Self::acquire`], but names the owner that the store records when the run claims the state. That owner is
+    /// `successor`, the Workspace that takes the state over, or else the run's own Workspace.
     pub(super) async fn acquire_for(
         session: &RunSession,
         operation: &str,
@@ -91,7 +92,8 @@ impl LockedState {
 
     /// The record that an apply stores with the state. Without a `baseline`, the stored one remains.
     ///
-    /// A state edit passes its `requester`, who joins those of earlier edits. Any other apply clears that list.
+    /// For a state edit, `requester` is the user who requested it, and is added to the requesters of earlier edits. Any
+    /// other apply passes `None`, which clears that list.
     pub(super) fn next_record(
         &self,
         session: &RunSession,
@@ -135,7 +137,7 @@ impl LockedState {
         let Some(mut attempt) = change.map(Attempt::new) else {
             return self.store.archive(state, limit).await;
         };
-        // The last apply that began is not the last one that succeeded, so it has failed.
+        // If the last apply that began is not the last one that succeeded, it has failed.
         if self.stored.begun.is_some() && self.stored.begun.as_ref() != session.history.applied_plan() {
             attempt = attempt.after_failure();
         }
@@ -154,7 +156,8 @@ impl LockedState {
         self.store.save_record().await
     }
 
-    /// The stored record, with the request's `shared_with`, and with the request's holds unless the stored ones are newer.
+    /// The stored record, updated from the run's request. The request supplies `shared_with` unless its list is empty.
+    /// It also supplies the holds, unless the stored holds have a higher version.
     pub(super) fn record_with_holds(&self, session: &RunSession) -> StateRecord {
         let wanted = &session.history.record;
         let mut record = match self.stored.record {
@@ -222,8 +225,9 @@ pub(super) async fn take_lock(
     );
     let lock_id = info.id.clone();
 
-    // The cached client is safe here. Leases are never cached, and if the cache has an outdated state Secret, opening
-    // the store reads it again, and fails if the lock's fencing number is too low.
+    // The cached client is safe here, because Leases are never cached. The cache may have an outdated state Secret, but
+    // opening the store reads that Secret again. Opening fails if the Secret shows the fencing number of a later lock
+    // holder.
     let lock = match acquire(session.cached_client(), &slot, presence, info, stop.clone())
         .await
         .map_err(failed)?
@@ -241,8 +245,8 @@ pub(super) async fn take_lock(
 /// this lock.
 pub(super) async fn confirm_under_lock(session: &RunSession, lock: &Lock, id: &str) -> Result<(), RunError> {
     session.handle.await_confirmation(Some(id)).await?;
-    // The previous run may have crashed that replica, so fail now and retry with a backoff. This does not apply to a
-    // lost Job, which the operator has already reported.
+    // The previous holder ended without releasing the lock. If it was a replica of the operator, its run may have
+    // crashed it, so fail now and retry with a backoff. If it was a Job, the operator has already reported the loss.
     match lock.previous_holder() {
         Some(holder) if !holder.is_job() => Err(lost_holder(holder)),
         _ => Ok(()),

@@ -143,8 +143,9 @@ fn keyring(config: CliConfig, directory: Option<PathBuf>) -> anyhow::Result<Keyr
 
 /// The current token for a host, which is read from the Secret on each call so that it can be rotated.
 ///
-/// If the Secret has none, the token from startup (`initial`) is used. The exception is a token that came `from_secret` and
-/// has since been removed from it.
+/// If the Secret has no token for the host, the token from startup (`initial`) is used. `from_secret` lists the hosts
+/// whose startup tokens came from the Secret. If such a token has since been removed from the Secret, the host has
+/// none.
 fn token(
     host: &str,
     initial: &BTreeMap<String, String>,

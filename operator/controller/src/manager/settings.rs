@@ -59,6 +59,7 @@ impl WorkRoot {
         Ok(Self {
             runs: recreate("run")?,
             credentials: recreate("credentials")?,
+            // The files that mark plans in progress must survive a restart, so this directory is not emptied.
             markers: create_directory(&root.join("active"))?,
             // The name is short, because the directory holds Unix sockets, whose paths have a length limit.
             providers: recreate("p")?,
@@ -203,8 +204,8 @@ fn launcher_arguments(args: &OperatorArgs) -> anyhow::Result<Vec<OsString>> {
     Ok(arguments)
 }
 
-/// Divides `--provider-grace`. A provider is asked to stop only after half of the period, because it then abandons its
-/// operation. It is killed at the end of the period.
+/// Divides `--provider-grace` into two periods. A provider that is asked to stop abandons its operation, so it first
+/// gets half of the time to finish undisturbed. It is then asked to stop, and is killed when the time is up.
 fn grace_periods(args: &OperatorArgs) -> GracePeriods {
     let millis = u64::from(args.provider_grace) * 1000;
     GracePeriods {

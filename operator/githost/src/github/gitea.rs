@@ -77,9 +77,11 @@ pub(crate) async fn count_after(
 
 /// When a pull request was last reopened.
 ///
-/// The timeline is read twice, because neither way is reliable on its own. Read in pages, it has no total, and a page
-/// in the middle can be empty, because Gitea removes comments on code after paging. Without a page number, Gitea
-/// returns all of it, but does not document that.
+/// The timeline is read both in pages and as a whole, because neither way is reliable on its own:
+///
+/// - Pages come without a total. Gitea also removes comments on code after paging, so a page in the middle can be empty
+///   and look like the end.
+/// - A request without a page number returns the whole timeline, but Gitea does not document that.
 pub(crate) async fn reopened_at(
     session: &Session,
     action: &Action,

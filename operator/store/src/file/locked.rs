@@ -1,7 +1,11 @@
 //! The blocking operations on a locked state file and its journal.
 //!
 //! Journal records are numbered. A saved state *covers* the records whose changes it includes, and the journal drops
-//! them.
+//! those records.
+//!
+//! Two locks are held. *Ashlar's lock* is an `flock` on a separate file. *Terraform's lock* is an `fcntl` lock on the
+//! state file itself. Closing any descriptor of the state file releases Terraform's lock, so the file is opened only
+//! once.
 
 use std::{
     fs::{File, OpenOptions},
@@ -116,8 +120,8 @@ impl LockedState {
         Ok((Box::new(locked), recovered))
     }
 
-    /// Replays the journal and saves the recovered changes. The journal then restarts from the stored state, and
-    /// retains only the uncertain changes.
+    /// Replays the journal and saves the recovered changes. The journal then restarts from the stored state. It retains
+    /// only the *uncertain* changes, which started but have no recorded outcome.
     fn recover(paths: Paths, mut file: LockedFile) -> Result<(Self, Recovered), Diags> {
         let prior = file.prior.take();
         let lines = disk::read(&paths.journal).map_err(|error| error.diags(READ_FAILED))?;
@@ -291,7 +295,8 @@ fn write_state(path: &Path, encode: StateEncoder) -> Result<(NewFile, String), D
     Ok((new, digest))
 }
 
-/// Copies the state to `backup`. It uses the handle that holds Terraform's lock, which closing a second one would release.
+/// Copies the state to `backup`. `state` is the locked handle, because closing a second handle would release
+/// Terraform's lock.
 fn back_up(mut state: &File, backup: &Path) -> Result<(), DiskError> {
     let mut new = NewFile::create(backup)?;
     new.fill(|file| {
@@ -301,7 +306,8 @@ fn back_up(mut state: &File, backup: &Path) -> Result<(), DiskError> {
     new.commit(|_| Ok(())).map(drop)
 }
 
-/// Reads the whole state file. It uses the handle that holds Terraform's lock, which closing a second one would release.
+/// Reads the whole state file. `file` is the locked handle, because closing a second handle would release Terraform's
+/// lock.
 fn read_locked(mut file: &File, path: &Path) -> Result<Vec<u8>, Diags> {
     let mut bytes = Vec::new();
     file.rewind()

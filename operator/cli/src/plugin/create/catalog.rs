@@ -140,7 +140,7 @@ impl Entry {
             return None;
         }
 
-        // An invalid file is an error only for a stack that uses it.
+        // Ignore errors here. An invalid file is reported later, and only if a Workspace uses it.
         let names = self.names.get_or_init(|| {
             let values = assignments(checkout, [&file]).or_else(|_| backend_assignments(checkout, &file));
             values.unwrap_or_default().into_keys().collect()
@@ -164,7 +164,8 @@ impl Entry {
 
 /// Determines the kind of a file from its path and the `names` that it sets. Returns `None` if it belongs to another program.
 ///
-/// The path alone is not enough: `backend.tfvars` can have the variables of an application's backend, and `prod.hcl` can be anything.
+/// The path alone is not enough. `backend.tfvars` may hold the variables of an application's backend service instead of
+/// Terraform's backend settings, and `prod.hcl` can be anything.
 fn classify(file: &str, names: &BTreeSet<String>, module: &RootModule) -> Option<FileKind> {
     let is_named_backend = file.contains("backend");
     let selects_state = backend::selects_state(module, names);
@@ -229,6 +230,7 @@ fn named_modules(file: &str, owner: &str, by_name: &BTreeMap<Vec<String>, Vec<&s
     {
         // `by_name` has the paths of all modules, by the words of their directory's name.
         for module in by_name.get(name).into_iter().flatten() {
+            // A module below a directory such as `modules` is assumed to be a child module, which takes no files.
             let is_library = module.split('/').any(|directory| directory.ends_with("modules"));
             if !is_library && !ancestors(file).any(|path| path == *module) {
                 let shared = words(module)

@@ -1,4 +1,5 @@
-//! One state of a root module or Terragrunt unit, and the Workspace that describes it.
+//! A *stack* is a root module or Terragrunt unit with the settings that select one of its states. Each stack becomes
+//! one Workspace.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +35,7 @@ pub(super) struct Stack {
     pub(super) variables: Vec<Json>,
     /// The entries of `spec.dependsOn`, for the dependencies of a Terragrunt unit.
     pub(super) depends_on: Vec<Json>,
-    /// Entries of `spec.env`, which the options override.
+    /// Entries of `spec.env`. A command-line option overrides an entry with the same name.
     pub(super) env: Vec<Json>,
 }
 
@@ -51,7 +52,8 @@ impl Stack {
         }
     }
 
-    /// Applies the options to a Terragrunt unit. As in Terragrunt, a variable file overrides the unit's inputs.
+    /// Applies the command-line options to the stack of a Terragrunt unit. As in Terragrunt, a variable file overrides
+    /// the unit's inputs, so the inputs that the added files set are removed.
     pub(super) fn add_options(&mut self, args: &EnvironmentArgs) -> anyhow::Result<()> {
         let own_files = self.environment.variable_files.len();
         self.environment.add_options(&self.checkout, &self.module, args)?;
@@ -76,7 +78,8 @@ impl Stack {
         backend.complete(&self.checkout, block)
     }
 
-    /// Returns the Workspace, and adds a note for each thing that it lacks.
+    /// Returns the Workspace's manifest. Adds a note for the user about anything that is still missing, such as a
+    /// variable or a credential.
     pub(super) fn workspace(
         &self,
         name: &str,

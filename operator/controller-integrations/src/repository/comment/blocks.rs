@@ -1,4 +1,7 @@
 //! Splits a diff into blocks, each of which a comment shows completely or not at all. Identical changes are one block.
+//!
+//! The changes arrive in *groups*. The *members* of a group are instances of one resource that have the same action and
+//! change the same attributes.
 
 use std::collections::BTreeMap;
 
@@ -7,6 +10,7 @@ use ashlar_review::{ChangeList, Group, Section};
 
 use super::markdown::{fenced_line, list};
 
+/// How many further addresses a block of identical changes lists.
 const MAX_REPEATS: usize = 5;
 const MAX_CAPTION_BYTES: usize = 500;
 /// The width of one level of indentation in a diff.
@@ -150,7 +154,8 @@ fn identical(changes: &ChangeList, group: &Group) -> String {
 /// and `~` becomes `!`.
 fn render(block: &str) -> String {
     let mut text = String::with_capacity(block.len() + 1);
-    // The column of the signs in a heredoc. Further to the right, a dash is part of the value.
+    // While a heredoc is open, the column in which its lines have their signs. A dash further to the right is part of
+    // the value, and is not a sign.
     let mut heredoc: Option<usize> = None;
     for line in block.lines() {
         let content = line.trim_start_matches(' ');
@@ -180,8 +185,8 @@ fn render(block: &str) -> String {
 
 /// The text of each provisioner and action, as `kubectl ashlar plan` shows it.
 pub(super) fn side_effects(review: &PlanReview) -> Vec<String> {
-    // A review is rendered only as a whole. Render one that has nothing but the side effects, and skip the leading
-    // lines that even an empty review has.
+    // `PlanReview` can only be rendered as a whole. Render a review that has nothing but the side effects, and skip the
+    // leading lines that even an empty review has.
     let mut reduced = PlanReview::default();
     let context_lines = reduced.to_string().lines().count();
     reduced.provisioners.clone_from(&review.provisioners);

@@ -19,7 +19,10 @@ pub(crate) struct Links {
 }
 
 impl Links {
-    /// The Workspaces that use `upstream` directly, other than through an `outputRef` for which `is_previewed` holds.
+    /// The Workspaces that use `upstream` directly, but were not previewed with its planned outputs.
+    ///
+    /// `is_previewed` returns whether a reader's preview received those outputs. It is consulted only for `declared`
+    /// links: a reader of an outputs Secret or ConfigMap always counts as unpreviewed.
     pub(crate) fn unpreviewed_readers(
         &self,
         upstream: &WorkspaceKey,
@@ -36,9 +39,8 @@ impl Links {
             } else if uses(&self.declared, reader) {
                 !is_previewed(reader)
             } else {
-                // Only the reader's status lists the dependency. If the reader depends on `upstream` through other
-                // Workspaces, it is not a direct reader. Otherwise, this is a former dependency that its resources
-                // still use.
+                // Only the reader's status lists the dependency, so it is either indirect or former. An indirect reader
+                // is left out. A former reader counts, because its resources still use `upstream`.
                 !indirect.contains(reader)
             }
         };
@@ -58,7 +60,8 @@ pub(crate) struct Omissions {
     pub(crate) dependents: Vec<String>,
     /// The other namespaces with which such outputs are shared.
     pub(crate) namespaces: Vec<String>,
-    /// Whether some of the `dependents` are beyond the limit for previews with planned outputs.
+    /// Whether some of the `dependents` were not previewed with planned outputs because the number of such previews is
+    /// limited.
     pub(crate) exceeds_limit: bool,
 }
 
@@ -69,8 +72,8 @@ impl Omissions {
 
     /// Whether these omissions alone are a reason to create a comment.
     ///
-    /// A Workspace that is being deleted is not, because a deletion is usually brief and must not leave a comment on
-    /// every open pull request. The commit status names it.
+    /// A Workspace that is being deleted is no such reason. A deletion is usually brief, and must not leave a comment
+    /// on every open pull request. The commit status names that Workspace instead.
     pub(crate) fn justify_comment(&self) -> bool {
         !(self.unpreviewed.is_empty() && self.dependents.is_empty() && self.namespaces.is_empty())
     }

@@ -1,12 +1,16 @@
 //! Finds what the Flux Kustomizations show about a deleted Workspace.
 //!
-//! The Workspace's *own* Kustomization is the one that its labels name. A *peer* is another one that may have received the
-//! manifest in the commit that removed it.
+//! The Workspace's *own* Kustomization is the one that its labels name; `tracker` is the key in those labels. A *peer*
+//! is another Kustomization to which the same commit may have moved the Workspace's manifest.
 //!
-//! The result is a *finding*, which `intent` combines with those of the other tools; see the [parent module](super). It
-//! has *evidence* that the deletion is a rename or a move if a Kustomization's inventory lists the Workspace, if a peer
-//! has failed and so may hide that it has the manifest, or if a Kustomization has applied the terminating namespace
-//! again. A peer that has yet to apply the commit is *behind*, and the destroy waits for it.
+//! The result is a *finding*, which `intent` combines with those of the other tools; see the [parent module](super).
+//! The finding has *evidence* that the deletion is a rename or a move in three cases:
+//!
+//! - A Kustomization's inventory lists the Workspace.
+//! - A peer has failed. Its inventory is then outdated, so the peer may have the manifest without listing it.
+//! - A Kustomization has applied the terminating namespace again.
+//!
+//! A peer that has yet to apply the commit is *behind*, and the destroy waits for it.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +41,8 @@ pub(super) struct Kustomization {
     is_ready: bool,
     is_reconciling: bool,
     has_failed: bool,
-    /// Since when it has failed to apply the same manifests. The history omits failed builds, and each retry resets `Ready`.
+    /// Since when it has failed to apply the same manifests. The time comes from `status.history`, because each retry
+    /// resets the time of `Ready`. The history omits failed builds, so they have no time.
     failed_since: Option<Timestamp>,
     source: Option<ObjectKey>,
     applied_revision: Option<String>,
@@ -110,11 +115,13 @@ impl Kustomization {
         !self.is_suspended && (self.is_reconciling || differs)
     }
 
-    /// Whether it may be about to apply a revision that also removed `own`, whose status does not show that revision.
+    /// Whether this Kustomization may be about to take the place of `own`, which is gone, terminating or without an
+    /// inventory. The revision that removed `own` is unknown, so any related Kustomization that is not ready and
+    /// deploys to `namespace` counts.
     ///
-    /// Once `own` is gone, its source is unknown, so the namespaces must show a relation. Any tenant can set
-    /// `targetNamespace`, so this Kustomization must also be in the namespace of `tracker` or of the Workspace, or have
-    /// applied objects to the Workspace's namespace.
+    /// While `own` exists, a Kustomization is related if it has the same source. Once `own` is gone, its source is
+    /// unknown. `targetNamespace` alone shows no relation, because any tenant can set it. A related Kustomization must
+    /// then be in the namespace of `tracker` or of the Workspace, or have applied objects to the Workspace's namespace.
     fn may_replace(&self, own: Option<&Self>, tracker: &ObjectKey, namespace: &str) -> bool {
         let is_related = match own {
             Some(own) => own.source == self.source,
@@ -136,7 +143,8 @@ impl Kustomization {
         self.target_namespace.as_deref() == Some(namespace) || self.applied_namespaces.contains(namespace)
     }
 
-    /// Whether a failure may hide that it has received the manifest.
+    /// Whether it has failed, so that it may have the Workspace's manifest without listing it. A failure is ignored if
+    /// it began long before the deletion and the inventory has no Workspaces.
     fn has_related_failure(&self, deletion: &Deletion<'_>) -> bool {
         let is_unrelated = self.workspaces.is_empty() && deletion.is_unrelated_failure(self.failed_since);
         self.has_failed && !is_unrelated
@@ -217,7 +225,8 @@ pub(super) async fn read(
     Ok(finding)
 }
 
-/// The first peers whose inventories may not show yet that they desire the Workspace.
+/// The first peer that has failed, and the first that is behind. Either may have the Workspace's manifest, although its
+/// inventory does not list the Workspace yet.
 struct Peers<'a> {
     failed: Option<&'a Kustomization>,
     behind: Option<&'a Kustomization>,
@@ -249,8 +258,8 @@ impl<'a> Peers<'a> {
     ) -> Self {
         let mut peers = others.filter(|other| other.may_replace(own, tracker, namespace));
         let failed = peers.clone().find(|other| {
-            // If `own` is gone, its source is unknown. Only a peer that has Workspaces or has never applied counts
-            // then, or the failure of any application in the namespace would be evidence.
+            // If `own` is gone, its source is unknown, so any failed application in the namespace would be evidence. To
+            // avoid that, a peer then counts only if it has Workspaces or has never applied a revision.
             let is_candidate =
                 own.is_some() || !other.workspaces.is_empty() || other.applied_revision.is_none();
             is_candidate
@@ -264,7 +273,8 @@ impl<'a> Peers<'a> {
 
 /// Finds a Kustomization that applied the terminating namespace after its deletion.
 ///
-/// Flux applies a Namespace first, and waits until it is ready. A new owner therefore leaves a trace only on the Namespace.
+/// Flux applies a Namespace first, and applies the objects in it only once it is ready. A terminating Namespace is
+/// never ready, so the Namespace is the only object that shows the new owner.
 fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option<SuccessorEvidence> {
     let deleted = namespace.deletion_timestamp.as_ref()?.0;
     // A write in the same second as the deletion counts as later. Flux does not prune an object with another owner's

@@ -56,12 +56,13 @@ impl<T> Lists<T> {
         }
     }
 
-    /// The objects with this name, as they were no earlier than `since`.
+    /// The objects with this name. A cached result is used only if it was requested at or after `since`.
     pub(super) async fn named(&self, client: &Client, name: &str, since: Timestamp) -> Objects<T> {
         self.get(client, name, |_| since).await
     }
 
-    /// All objects, as they were no earlier than `since`.
+    /// All objects. A cached result is used only if it was requested at or after `since`, and is within the reuse
+    /// period for a list of its size.
     pub(super) async fn all(&self, client: &Client, since: Timestamp) -> Objects<T> {
         let now = ashlar_clock::now();
         let oldest = |count: usize| {
@@ -71,7 +72,8 @@ impl<T> Lists<T> {
         self.get(client, ALL, oldest).await
     }
 
-    /// `oldest` returns the time from which a result with that many objects can be reused.
+    /// Returns the cached result if it is recent enough, and otherwise lists again. `oldest` receives the number of
+    /// cached objects, and returns the earliest request time that is still acceptable.
     async fn get(&self, client: &Client, name: &str, oldest: impl Fn(usize) -> Timestamp) -> Objects<T> {
         let create = || Ok::<_, Infallible>(Arc::new(Mutex::new(None)));
         let Ok(entry) = self.latest.get_or_insert_with(name, create);
@@ -115,7 +117,8 @@ impl<T> Lists<T> {
             let page: Page = serde_json::from_str(&text).map_err(kube::Error::SerdeError)?;
 
             for item in &page.items {
-                // An object that is nested too deeply must not hide those of other tenants.
+                // Decoding fails if an object is nested too deeply. Skip that object, so that one tenant cannot make
+                // the list fail for all others.
                 if let Ok(object) = serde_json::from_str::<Value>(item.get()) {
                     objects.push((self.decode)(&object));
                 }

@@ -12,7 +12,8 @@ use serde_json::value::RawValue;
 
 use crate::cluster::requests::identity::annotated_metadata;
 
-/// An object that may fail to decode as `K`. If `K` is an `Identity`, only the metadata is requested.
+/// An object that may fail to decode as `K`. `K` can be `Identity`, the type for an object's metadata alone. Only the
+/// metadata is then requested from the API server.
 #[derive(Clone, Debug)]
 pub(super) struct Lenient<K> {
     pub(super) metadata: ObjectMeta,
@@ -21,7 +22,8 @@ pub(super) struct Lenient<K> {
 }
 
 impl<K> Lenient<K> {
-    /// Whether the object is being deleted, and waits only for other controllers.
+    /// Whether the object is being deleted and no longer has the operator's finalizer, so that it waits only for other
+    /// controllers.
     pub(super) fn is_finalized(&self) -> bool {
         let mut finalizers = self.metadata.finalizers.iter().flatten();
         self.metadata.deletion_timestamp.is_some() && !finalizers.any(|finalizer| finalizer == FINALIZER)
@@ -38,6 +40,7 @@ impl<'de, K: DeserializeOwned> Deserialize<'de> for Lenient<K> {
     }
 }
 
+/// Decodes only the annotations, the finalizers and the metadata that the API server validates.
 fn metadata(json: &str) -> serde_json::Result<ObjectMeta> {
     #[derive(Deserialize)]
     struct Object {

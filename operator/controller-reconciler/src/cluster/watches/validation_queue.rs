@@ -1,6 +1,9 @@
-//! The objects other than Workspaces whose status or annotations must be updated, such as PlanPolicies and provider
-//! configurations. Watches and reconciles add to this queue, and `manager/validation` in `ashlar-controller` works
-//! through it.
+//! Queues the objects other than Workspaces whose status or annotations must be updated, such as PlanPolicies and
+//! provider configurations. Watches and reconciles add to this queue, and `manager/validation` in `ashlar-controller`
+//! works through it.
+//!
+//! The queue also counts *matches*, which are plans that a rule of a PlanPolicy has matched. The counts are written to
+//! the policy's status.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -10,7 +13,7 @@ use parking_lot::Mutex;
 
 use super::index::{ObjectKey, ReferenceIndex};
 
-/// Matches are collected for this long, so that a busy cluster writes each policy rarely.
+/// Matches are collected for this long before they are written, so that a busy cluster updates each policy rarely.
 const MATCH_DELAY: Duration = Duration::from_secs(10);
 
 /// The objects to validate.
@@ -23,7 +26,7 @@ pub enum Task {
     Approvals { namespace: String, workspace: String },
 }
 
-/// Numbers of plans, by policy and rule.
+/// The number of matched plans, by the name of the policy and then of the rule.
 pub type Matches = BTreeMap<String, BTreeMap<String, i64>>;
 
 #[derive(Default)]
@@ -31,7 +34,8 @@ pub struct ValidationQueue {
     due: Mutex<BTreeMap<Task, Instant>>,
     /// The matches that are not in the status of their policies yet.
     matches: Mutex<Matches>,
-    /// The objects that provider configurations refer to. A reader is a namespace, or empty for the cluster.
+    /// The objects that provider configurations refer to. Each object's *readers* are the namespaces whose
+    /// ProviderConfigs refer to it. The empty namespace stands for the ClusterProviderConfigs.
     pub references: ReferenceIndex,
 }
 
@@ -63,7 +67,8 @@ impl ValidationQueue {
             .collect()
     }
 
-    /// Counts the rules that match the plan in the `new` status, unless the `old` one already showed that.
+    /// Counts one match for each rule that matches the plan in the `new` status. A rule is skipped if the `old` status
+    /// already showed it matching the same plan.
     pub(crate) fn count_matches(&self, old: &WorkspaceStatus, new: &WorkspaceStatus) {
         let Some(plan) = &new.plan else { return };
         let counted = old.plan.as_ref().filter(|old| old.digest == plan.digest);

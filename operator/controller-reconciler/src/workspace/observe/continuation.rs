@@ -1,16 +1,15 @@
 //! Tracks an interrupted apply, so that its approval also covers a plan of the remaining changes. Pure.
 //!
 //! The record of that apply is the *continuation*, in `status.continuation`. It has a MAC, and lasts only while the
-//! state stays as the interruption left it. The *remainder* is a new plan all of whose changes were in the interrupted
-//! one.
+//! state stays as the interruption left it. A new plan is the *remainder* if the interrupted plan contained every one
+//! of its changes.
 
 use ashlar_api::{ContinuationStatus, PlanKind, PlanStatus, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{run::result::Outcome, states::state::state_identity};
 use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use serde_json::json;
 
-/// How many interruptions one approval survives. An apply that keeps ending its process needs a user's
-/// attention.
+/// How many interruptions one approval survives. An apply that repeatedly crashes its process needs a user's attention.
 const MAX_INTERRUPTIONS: usize = 5;
 
 fn mac(continuation: &ContinuationStatus, keys: &WorkspaceKeys) -> String {
@@ -47,8 +46,8 @@ pub(crate) fn continued_plans(status: &WorkspaceStatus) -> &[String] {
     }
 }
 
-/// Updates the continuation from a successful run. A plan that is not the remainder of the interrupted one
-/// ends it.
+/// Updates the continuation from a successful run. If the run created a plan that is not the remainder, the
+/// continuation is removed.
 pub(crate) fn merge_outcome(status: &mut WorkspaceStatus, outcome: &Outcome, keys: &WorkspaceKeys) {
     let Some(mut continuation) = status.continuation.take() else {
         return;
@@ -116,8 +115,9 @@ fn was_interrupted(status: &WorkspaceStatus, plan: &PlanStatus) -> bool {
 /// The unsigned continuation of the interrupted `plan`, which has left the state at `serial`.
 fn continue_plan(status: &WorkspaceStatus, plan: &PlanStatus, serial: i64) -> ContinuationStatus {
     let plans = [&plan.digest].into_iter().chain(continued_plans(status));
-    // A plan with `references` binds its inputs, and the run compares those itself, which lets Secrets rotate. For a
-    // plan of an earlier release, the whole input digest must stay the same.
+    // The digest of a plan with `references` covers its provider inputs, and the run compares those inputs itself. The
+    // continuation then records no input digest, so that Secrets can rotate. A plan of an earlier release has no
+    // `references`, so its whole input digest must stay the same.
     let inputs = match plan.basis.references {
         Some(_) => String::new(),
         None => plan.basis.inputs.clone(),

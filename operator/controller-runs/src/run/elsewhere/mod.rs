@@ -1,8 +1,9 @@
 //! Stops a Workspace whose resources may be recorded in another state, because it would create them a second time.
 //!
-//! The state Secret is the state of record, but a missing or empty one does not prove that no resources exist. A Workspace
-//! without resources therefore first looks for [`StateEvidence`] of a state in the cluster, its source, its backend or its
-//! replica. A backend or replica that cannot be read stops the Workspace too; it never counts as empty.
+//! The state Secret is the state of record, but a missing or empty one does not prove that no resources exist. A
+//! Workspace without resources therefore first looks for [`StateEvidence`] of another state. It looks in the cluster,
+//! in its source, in its Terraform backend, and in its *replica*, the external location to which each saved state is
+//! copied. A backend or replica that cannot be read stops the Workspace too; it never counts as empty.
 //!
 //! The reconciler looks for [`StateEvidence::Cluster`], because a run cannot list states. A run looks for the other kinds.
 
@@ -72,7 +73,8 @@ impl StateEvidence {
     }
 }
 
-/// Fails if the plan creates resources, or destroys or observes an absent state, despite evidence in the cluster or the source.
+/// Fails if the plan is at risk, and the cluster or the source has evidence of another state. A plan is at risk if it
+/// creates resources, or if it destroys or refreshes an absent state.
 pub(super) async fn check_plan(
     session: &RunSession,
     slot: &Slot,
@@ -92,10 +94,12 @@ pub(super) async fn check_plan(
     let dialect = engine_dialect(session.settings.dialect);
     let search = |bundle: &Bundle| with_evaluation_limits(|| in_source(bundle, dialect, slot));
     let backend = backend_type(&bundle.root_files(dialect), dialect);
-    // Before the first apply, use the first evidence in the cluster, in the source or in the spec.
+    // Before the first apply, search the cluster, then the source, then the spec, and use the first evidence.
     let evidence = match session.history.applied_plan() {
         None => {
             let uses_provider = is_vacuous || created().any(|change| !change.provider.provider.is_builtin());
+            // Some evidence concerns only real infrastructure. It does not stop a plan that creates nothing but objects
+            // of the built-in provider, such as `terraform_data`.
             let in_cluster = session.history.elsewhere.as_ref();
             let in_cluster = in_cluster.filter(|found| uses_provider || !found.is_of_provider_objects);
             in_cluster
@@ -108,7 +112,8 @@ pub(super) async fn check_plan(
         }
         // After the first apply, only creations are checked.
         Some(_) if is_vacuous => None,
-        // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
+        // A Workspace that has destroyed its resources can create them again. Evidence therefore counts only if the
+        // source of the last applied plan had none.
         Some(digest) => {
             let applied = stored_plan::load(session, digest).await.ok().flatten();
             let was_present = || applied.is_some_and(|applied| search(&applied.bundle).is_some());
@@ -172,7 +177,8 @@ async fn find_occupied(session: &RunSession, access: &Access<'_>) -> Result<Opti
     let recover = session.workspace.command("recover", &[]);
     let backend = session.settings.backend.as_ref().map(|_| access.backend());
 
-    // The replica comes first, because a backend at another location is outdated after the cut-over.
+    // The replica comes first. After the *cut-over*, which copies the state from the backend to the Secret, only the
+    // replica is updated. A backend at another location then has an outdated state.
     if session.settings.replica.is_some() {
         let replica = access.replica()?;
         if access.is_occupied(&replica).await? {

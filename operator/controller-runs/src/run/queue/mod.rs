@@ -3,8 +3,11 @@
 //! A *slot* is the permission to execute one run. Runs wait in *lanes*, one for each priority and namespace, and a free
 //! slot goes to the lane with the fewest active runs. A periodic check is a plan with low priority.
 //!
-//! Two rules admit runs beyond the limit. Checks get additional slots (`slots`) while memory and CPU time (`cpu`) are free.
-//! A namespace that is below its share of a full queue borrows a slot from a bounded reserve (`reserve`).
+//! Two rules admit runs beyond the limit:
+//!
+//! - Checks get additional slots while memory and CPU time are free. See the modules `slots` and `cpu`.
+//! - If all slots are taken, a namespace that has less than its fair share of them borrows a slot from a bounded
+//!   reserve. See the module `reserve`.
 
 mod cpu;
 #[cfg(test)]
@@ -34,7 +37,7 @@ const MEASUREMENT_INTERVAL: Duration = Duration::from_millis(200);
 /// How many checks of one namespace are admitted in a row if checks share provider processes. If namespaces took turns
 /// after every check, a long queue would need the shared processes of all of them at once.
 const SHARED_CHECKS_PER_TURN: usize = 32;
-/// Checks come first in one of this many admissions, so that a stream of other plans cannot stop drift detection.
+/// Once in this many admissions, checks take precedence, so that a stream of other plans cannot stop drift detection.
 const CHECK_TURN_PERIOD: u64 = 8;
 
 pub struct FairQueue {
@@ -124,8 +127,9 @@ impl FairQueue {
         let _waiting = self.metrics.as_ref().map(QueueMetrics::enter);
         let (sender, receiver) = oneshot::channel();
         self.update(|state| {
-            // Treat a new lane as if it had its turn just before the latest admission. With an older turn, lanes that
-            // drain and return would always come first, and starve the rest.
+            // Among lanes with equally many runs, the one with the oldest `last_turn` goes first. An empty lane is
+            // removed, so with a `last_turn` of zero, a lane that repeatedly empties and returns would starve the
+            // others. A new lane therefore starts as if it had its turn just before the latest admission.
             let new = Share {
                 last_turn: state.turn.saturating_sub(1),
                 ..Share::default()
@@ -234,8 +238,8 @@ impl State {
         )
     }
 
-    /// The lane among `lanes` that is admitted first: that of an unfinished batch, or else the lane with the fewest
-    /// runs and the oldest turn.
+    /// The lane among `lanes` that is admitted first. A lane with an unfinished batch wins. Otherwise, the lane with
+    /// the fewest active runs wins, and a tie goes to the lane with the oldest `last_turn`.
     fn first_of<'a>(&self, lanes: impl Iterator<Item = (&'a Lane, &'a Share)>) -> Option<&'a Lane> {
         let (lane, _) = lanes.min_by_key(|(lane, share)| {
             let is_batch = self.open_batch(lane).is_some();

@@ -1,8 +1,8 @@
 //! The `templatefile` and `templatestring` functions.
 //!
 //! A call evaluates its two arguments, obtains the text of the template, and passes it to `render`. If an argument is
-//! unknown, so is the result. `templatefile` then still reads its file if the path is known, so that the apply can
-//! detect a change. This is an *early* read: see `files`.
+//! unknown, so is the result. If only the variables are unknown, `templatefile` still reads its file, so that the apply
+//! can detect that the file has changed since the plan. This is an *early* read: see `files`.
 //!
 //! Behavior reference: Terraform `lang/funcs`.
 
@@ -75,7 +75,8 @@ impl FormCall<'_> {
         Ok(source.convert_result(result)?.with_marks(marks))
     }
 
-    /// Evaluates the arguments if the first is an ordinary value.
+    /// Evaluates the arguments of `templatefile`, or of OpenTofu's `templatestring`. In both, the first argument can be
+    /// any expression that yields a string.
     fn value_inputs(
         &self,
         source: Source,

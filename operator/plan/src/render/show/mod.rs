@@ -49,8 +49,8 @@ pub use {self::is_visible as is_of_interest, crate::model::parse_check_address a
 /// The value of `terraform_version` in JSON output.
 const TERRAFORM_VERSION: &str = "1.15.5";
 
-/// Whether a change is shown to users. Hidden are no-ops without a move or import, removals of data sources, and reads
-/// in `check` blocks.
+/// Whether a change is shown to users. Three kinds are hidden: a no-op that neither moves nor imports an object, the
+/// removal of a data source, and a read in a `check` block.
 pub fn is_visible(change: &Change) -> bool {
     match change.action {
         Action::NoOp => change.is_effective(),

@@ -1,7 +1,7 @@
 //! `kubectl ashlar state adopt`: moves a retained state to a Workspace, with the user's own permissions.
 //!
-//! A state is *retained* if its Workspace was deleted without a destroy. If the whole namespace was deleted, the operator has
-//! moved the state to its own namespace, and the deleted one is the state's *origin*.
+//! A state is *retained* if its Workspace was deleted without a destroy. If the whole namespace was deleted, the
+//! operator has moved the state to the operator's namespace. The deleted namespace is then the state's *origin*.
 
 mod candidates;
 mod permissions;
@@ -84,6 +84,8 @@ pub(in crate::plugin) async fn run(client: &Client, args: &Args, printer: &Print
     check_unused(client, &source, &target, name).await?;
     let target = target.with_keyring(keyring(client, &workspace).await?);
 
+    // A *hold* marks changes that need approval in any plan. The adopted state keeps its own holds, and gains those
+    // that the target Secret already has.
     let holds_version = workspace.status.as_ref().map_or(0, |status| status.holds_version);
     let merge = |adopted: Option<&str>, own: Option<&str>| record::merge(adopted, own, holds_version);
     let stop = defer_interrupt(*printer);

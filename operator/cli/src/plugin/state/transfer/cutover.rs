@@ -91,7 +91,8 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
 
     let edit = spec_edit(&workspace, args.replica, args.allow_plaintext)?;
     let owner = spec_owner(&workspace);
-    // The command applies the edit itself unless a tool manages the spec. Check that it may, before anything is copied.
+    // The command applies the edit itself unless a tool manages the spec. Before anything is copied, check that the
+    // user may make that edit.
     if let Some(edit) = &edit
         && owner.is_none()
     {
@@ -237,7 +238,8 @@ fn is_from_hcp(workspace: &Workspace) -> bool {
         return true;
     }
 
-    // Without a trial, only the operator's messages name a backend that the module declares.
+    // If the Workspace was never a trial, its status has no backend location. An HCP backend that the module declares
+    // then appears only in the operator's messages.
     let view = StatusView::of(workspace);
     let mut warnings = view.fields().plan.iter().flat_map(|plan| &plan.warnings);
     warnings.any(|warning| hcp_cutover::is_mentioned(warning))

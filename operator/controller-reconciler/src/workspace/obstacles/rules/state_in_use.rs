@@ -1,7 +1,9 @@
-//! A destroy needs approval if its resources may still be wanted by a user that it does not wait for.
+//! A destroy needs approval if another Workspace may still need its resources, and the destroy does not wait for that
+//! Workspace.
 //!
-//! Ordinarily, a destroy waits for its dependents (the rule `dependencies`), and a deleted Workspace leaves its state
-//! to another one in `Manage` mode that names it. This rule covers the users for which neither happens:
+//! Ordinarily, two mechanisms protect other Workspaces. A destroy waits for its dependents (the rule `dependencies`).
+//! And if another Workspace in `Manage` mode names the same state, a deleted Workspace leaves the state to it. This
+//! rule covers the cases in which neither mechanism applies:
 //!
 //! - Another Workspace names the same state, but does not take it over.
 //! - A dependent was deleted with `kubectl ashlar handover`, which keeps its resources and its state for a future
@@ -49,7 +51,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         .collect()
 }
 
-/// Returns `None` without any `names`.
+/// An obstacle that needs approval and lists `names`. Returns `None` if `names` is empty.
 fn in_use_by(names: &[String], cause: &str, advice: &str) -> Option<Obstacle> {
     if names.is_empty() {
         return None;
@@ -57,7 +59,7 @@ fn in_use_by(names: &[String], cause: &str, advice: &str) -> Option<Obstacle> {
 
     let message = format!("{cause}: {}.", join_truncated(names, ", ", 400));
     Some(Obstacle {
-        // A Workspace in another namespace or shard triggers no event.
+        // A change to a Workspace in another namespace or shard triggers no reconcile of this one, so poll.
         poll: Poll::Retry,
         ..Obstacle::needs_approval(Reason::StateInUse, message, advice)
     })

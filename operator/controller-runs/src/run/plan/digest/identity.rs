@@ -1,6 +1,8 @@
 //! Determines what an approval of a new plan binds, and computes the plan's digest.
 //!
-//! The *destinations* of a plan are the provider settings that select a host, an account or a role.
+//! The *destinations* of a plan are the provider settings that select a host, an account or a role. An approval *binds*
+//! a setting if the apply must use the same value for it. Some values, such as tokens, differ at every read. To find
+//! them, a run can repeat the reads that supply the settings; these are the *further reads*.
 
 use ashlar_api::Reason;
 use ashlar_controller_model::{
@@ -21,7 +23,7 @@ use crate::run::{
     },
 };
 
-/// The destinations of the plans that came before a new one, if they are stored and recorded any.
+/// The destinations of two earlier plans. A field is `None` if its plan is not stored, or recorded no destinations.
 #[derive(Default)]
 pub(crate) struct EarlierDestinations {
     /// Those of the latest plan that had changes and was not applied.
@@ -40,11 +42,11 @@ impl EarlierDestinations {
         }
     }
 
-    /// The earlier plan that can show a setting to be stable. A setting that still has its value from that plan does not
-    /// differ at every read, and needs no further reads.
+    /// The earlier destinations with which the new plan's settings are compared. If a setting has the same value in
+    /// both, it is stable, and needs no further reads.
     ///
-    /// An unapplied plan counts only while this run checks it again. Otherwise its own settings may be the reason
-    /// that it was not applied.
+    /// An unapplied plan is used only if it still awaits approval and this run checks it again. Otherwise, that plan
+    /// may have gone unapplied precisely because its settings were unstable.
     fn evidence(&self, params: &PlanParams, mode: Mode) -> Option<&BoundDestinations> {
         match &self.unapplied {
             Some(pending) if params.recheck.is_some() => Some(pending),
@@ -54,8 +56,8 @@ impl EarlierDestinations {
     }
 }
 
-/// Decides for each setting of the plan's providers whether an approval binds it, with further reads if necessary. `own`
-/// has the destinations of the Workspace's own inputs.
+/// Decides for each setting of the plan's providers whether an approval binds it, with further reads if necessary.
+/// `own` has the hashes of the destinations in the Workspace's own environment variables, files and variables.
 pub(crate) async fn bind(
     session: &RunSession,
     params: &PlanParams,
@@ -94,10 +96,11 @@ pub(crate) async fn bind(
     Ok(bound)
 }
 
-/// The hash that version 2 of the digest covers: that of the values which the apply evaluates again, and of the bound
-/// settings.
+/// The hash that version 2 of the digest adds. It covers the bound settings, and the values that the apply evaluates
+/// again.
 ///
-/// `elsewhere` names the settings with which a preview reached another destination.
+/// `elsewhere` is empty except in a preview. It names the settings in which the preview uses a different destination
+/// than its Workspace.
 pub(crate) fn evaluated(
     session: &RunSession,
     created: &Created,
@@ -138,8 +141,8 @@ impl Identity {
         }
     }
 
-    /// The identity with version 1 of the digest, as earlier releases computed it, if that digest is among the request's
-    /// `known_digests`.
+    /// Computes version 1 of the digest, as earlier releases did. Returns `None` unless the result is among the
+    /// request's `known_digests`, which are the digests that an approval or a rejection may name.
     ///
     /// A plan keeps the digest that an earlier release gave it, so that its approvals survive the upgrade.
     pub(crate) fn released(

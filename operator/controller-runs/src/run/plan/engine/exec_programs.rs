@@ -1,7 +1,8 @@
 //! Warns of `exec` credential plugins that a provider cannot start.
 //!
-//! A provider, such as that for Kubernetes, starts its plugin at its first request. If a plan only creates objects, that
-//! request comes after the approval, so the plan itself would not fail.
+//! A provider, such as the Kubernetes provider, starts its credential plugin when it sends its first request. If a plan
+//! only creates objects, the provider sends no request until the apply. Without this warning, the failure would appear
+//! only after the approval.
 
 use std::{
     collections::BTreeMap,
@@ -45,7 +46,8 @@ enum Problem {
 }
 
 impl Programs<'_> {
-    /// Checks the plugins that the providers' `arguments` and the kubeconfigs among the credential files name.
+    /// Returns a warning for each plugin that cannot start. A plugin is named either by `exec.command` in a provider's
+    /// `arguments`, or by a credential file that is a kubeconfig.
     pub(super) fn warnings(
         &self,
         arguments: &BTreeMap<ProviderConfig, Value>,

@@ -29,7 +29,8 @@ use crate::run::{
     },
 };
 
-/// Ends the name of the entry for a Secret's content.
+/// A setting from a Secret has two entries: one for the reference, and one for the content. The name of the second has
+/// this suffix.
 pub(crate) const CONTENT: &str = " (content)";
 /// The name of the group with all inputs other than the providers' arguments.
 pub(crate) const GENERAL_GROUP: &str = "";
@@ -73,7 +74,8 @@ pub(crate) fn collect_applied_inputs(
     }
 }
 
-/// Adds the parts of each variable. Returns the whole values of the variables that were split into parts.
+/// Adds each variable, split into parts such as `var.tags.team`. Returns the whole value of each variable that was
+/// split. Null and empty parts have no entry, so only the whole value shows that such a part was added or removed.
 fn add_variables(general: &mut Group, masker: &Masker<'_>, created: &Created) -> Group {
     let declared = |name| created.tree.as_ref()?.root().variables.get(name);
     let mut collections = Group::new();
@@ -93,8 +95,8 @@ fn add_variables(general: &mut Group, masker: &Masker<'_>, created: &Created) ->
     collections
 }
 
-/// Adds each ephemeral variable as a hidden input. The plan has no values for them, so each hash covers the texts that
-/// may set the variable.
+/// Adds each ephemeral variable as an input without a text. The plan does not store its value, so the hash covers every
+/// text that may set the variable instead.
 fn add_ephemeral_variables(general: &mut Group, masker: &Masker<'_>, inputs: &RunInputs, created: &Created) {
     let listed = listed_ephemeral(&created.plan, &created.bundle);
     for name in &created.plan.given_again {
@@ -193,6 +195,8 @@ impl Masker<'_> {
     fn leaves(&self, name: &str, value: &Value) -> Vec<(String, Input)> {
         let mut leaves = Vec::new();
         value.walk(&mut |path, part| {
+            // A part stays whole if it is marked, or if one of its keys contains a secret, because keys appear in the
+            // names of the entries. A list is split only if all of its elements are maps or objects.
             let is_split = match part.data() {
                 _ if !part.marks().is_empty() => false,
                 Data::Map(_, entries) | Data::Object(entries) => {
