@@ -68,7 +68,8 @@ fn parse(arguments: Vec<OsString>) -> Result<Cli, ExitCode> {
     cli.map_err(|error| print_usage(&error))
 }
 
-/// Prints a usage error, the help or the version. Clap would exit with status 2, which means that a plan has changes.
+/// Prints a usage error, the help or the version. A usage error has exit status 1, because clap's own status, 2, means
+/// here that a plan has changes.
 fn print_usage(error: &clap::Error) -> ExitCode {
     // Replace clap's prefix `error:` with `Error:`, which scripts for Terraform look for.
     if let Some(message) = error.to_string().strip_prefix("error: ") {

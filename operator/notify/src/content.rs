@@ -2,8 +2,8 @@
 
 use ashlar_api::{ConsoleUrl, Notification, NotifierEvent, escape_line};
 
-/// The length limit of each value in a message, which is the maximum length of an object name. Escaping can make a text six
-/// times as long, and it then still fits every receiver's limits.
+/// The length limit of each value in a message, which is the maximum length of an object name. Escaping can make a
+/// value six times as long. Even then, the value fits the limits of every receiver.
 const MAX_CHARACTERS: usize = 253;
 const MAX_NAMESPACE_CHARACTERS: usize = 63;
 
@@ -14,6 +14,7 @@ pub(crate) struct Content {
     pub(crate) details: Vec<(&'static str, String)>,
     /// The lines that list the Workspaces of a summary. Empty in a message about one event.
     pub(crate) rows: Vec<String>,
+    /// The `kubectl` command that shows more details.
     pub(crate) command: String,
 }
 
@@ -48,7 +49,8 @@ impl Content {
     }
 }
 
-/// Completes a title whose subject is this number of Workspaces.
+/// The words that follow the subject in a title, such as `has drifted`. `workspaces` is the number of Workspaces in the
+/// subject, and selects the singular or plural verb.
 pub(crate) fn predicate(notification: &Notification, workspaces: usize) -> String {
     let (is, has) = if workspaces == 1 {
         ("is", "has")

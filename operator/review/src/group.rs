@@ -10,7 +10,7 @@ const MAX_NAME_BYTES: usize = 80;
 /// Changes of one block that have the same actions and cause, and change the same attributes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Group {
-    /// Positions in the list's entries. There is at least one.
+    /// The indexes of the group's changes among the entries of the change list. There is at least one.
     pub members: Vec<usize>,
     /// The address without instance keys.
     pub block: String,
@@ -24,8 +24,8 @@ pub struct Group {
     pub reason: Option<&'static str>,
     /// Whether a changed value is not shown, so that the members may differ in it.
     pub is_masked: bool,
-    /// Whether the block has a much larger group with the same action. A group is no outlier if it differs from the usual
-    /// changes only in old values that become unknown, such as an ID.
+    /// Whether the group is an *outlier*: its block has a much larger group with the same action. A group is not an
+    /// outlier if it differs from that larger group only in old values that become unknown, such as an ID.
     pub is_outlier: bool,
     /// The parts of an outlier's diff that the larger group lacks.
     pub unusual: Vec<String>,
@@ -33,7 +33,8 @@ pub struct Group {
     pub varying: Vec<String>,
     /// The changes that all members share. Empty for a single member.
     pub diff: String,
-    /// Equal for the groups of two diffs that have the same visible changes, however many members repeat them.
+    /// A hash of the visible changes, for comparing the groups of two diffs. It does not depend on how many members
+    /// repeat those changes.
     pub fingerprint: [u8; 32],
     /// Like `fingerprint`, but without the old values that become unknown.
     pub outcome: [u8; 32],

@@ -34,10 +34,11 @@ pub(crate) fn length(text: &str) -> usize {
 
 /// The byte length of the non-ASCII identifier character at `offset` in an identifier, or zero if there is none.
 ///
-/// In a source text, each byte that is not valid UTF-8 is represented by a placeholder character, from which
-/// `invalid_byte` recovers it. HCL's scanner compares raw bytes with the bounds of each range, without validating UTF-8.
-/// An invalid lead byte therefore forms a letter with the following bytes if the sequence falls within a range, even if
-/// they are not continuation bytes.
+/// This function also reproduces how HCL treats invalid UTF-8. HCL's scanner does not validate the encoding, and
+/// compares raw bytes with the bounds of each range of letters. A lead byte and the bytes after it therefore form a
+/// letter if they sort within a range, even if those later bytes are not continuation bytes.
+///
+/// In `identifier`, a placeholder character represents each invalid byte. `invalid_byte` recovers the byte.
 fn letter_length(identifier: &str, offset: usize) -> usize {
     let text = identifier.get(offset..).unwrap_or("");
     let is_letter =

@@ -36,8 +36,9 @@ pub(super) struct Reader<'m> {
 impl<'m> Reader<'m> {
     /// Starts reading a block, and reports its missing and unsupported items.
     ///
-    /// A shape that lists the escaping block `_` belongs to a block whose other items are defined elsewhere, for example
-    /// by a provider's schema. Those items are not errors, and [`Self::body`] returns them.
+    /// `shape` lists the arguments and nested blocks that the language defines. Some blocks, such as `resource`, also
+    /// have items that are defined elsewhere, for example by a provider's schema. Their shapes list the escaping block
+    /// `_`. For such a shape, unlisted items are not errors, and [`Self::body`] returns them.
     pub(super) fn new(builder: &'m mut ModuleBuilder, block: Block, shape: &Shape) -> Self {
         let header = block.header();
         let first_diag = builder.diags.len();
@@ -97,7 +98,8 @@ impl<'m> Reader<'m> {
         self.labels.get(index).unwrap_or(&self.keyword)
     }
 
-    /// Returns the labels, and reports each that is not an identifier with the corresponding noun.
+    /// Returns the labels, and reports each one that is not an identifier. `nouns` has the word for each label in that
+    /// error.
     pub(super) fn names<const N: usize>(&mut self, nouns: [&str; N]) -> [Arc<str>; N] {
         for (label, noun) in self.labels.iter().zip(nouns) {
             check_name(label, noun, &mut self.builder.diags);

@@ -114,7 +114,8 @@ impl ModuleBuilder {
             return;
         };
 
-        // Each override file replaces all earlier constraints.
+        // The first constraint in an override file discards those of earlier files. Further constraints in the same
+        // file are added to it.
         if self.overriding && !self.overridden.version {
             self.overridden.version = true;
             self.module.core_versions.clear();

@@ -42,7 +42,8 @@ pub struct Bundle {
     /// The variable files that `spec.variableFiles` lists, relative to the root module. Each of them is in `files`.
     #[serde(default)]
     pub variable_files: Vec<String>,
-    /// Further paths of the source, which an error about a missing variable can suggest. It is set with `modules`.
+    /// Paths in the source that are outside the bundle. An error about a missing variable can suggest a variable file
+    /// among them. They are set together with `modules`.
     #[serde(skip)]
     pub other_files: BTreeSet<String>,
 }
@@ -120,7 +121,8 @@ impl Bundle {
         self.root_files(dialect).into_iter().chain(children).collect()
     }
 
-    /// The configuration files in `directory`, named as files of `module_path`.
+    /// The configuration files in `directory`, which is relative to the top of the source. Each returned name starts
+    /// with `module_path` instead, which is the same directory relative to the root module.
     pub fn module_files(&self, directory: &str, module_path: &str, dialect: Dialect) -> Files {
         let files = self
             .files_in(directory)
@@ -190,8 +192,8 @@ impl Bundle {
         self.parts_without_modes().chain(executables).chain(listed)
     }
 
-    /// The part of [`Self::parts`] that the digests of format 1 cover. It lacks the executable bits and the list of
-    /// variable files.
+    /// The subset of [`Self::parts`] that was hashed by the releases that stored plans in format 1. It lacks the
+    /// executable bits and the list of variable files.
     pub fn parts_without_modes(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
         let files = self.files.iter().map(|(path, bytes)| (path.as_bytes(), &**bytes));
         std::iter::once((&b"root"[..], self.root.as_bytes())).chain(files)

@@ -120,8 +120,10 @@ fn describe(
     }
 }
 
-/// Identifies one conflict. It includes the last apply, so an annotation that is left in place does not accept a second restore of
-/// the same backup.
+/// The value of the annotation that accepts one conflict.
+///
+/// The token covers the last apply. If a user restores the same backup again after another apply, the token differs, so
+/// an annotation that was left in place does not accept the new conflict.
 fn token(status: &WorkspaceStatus, expected: &StateStatus, found: &StateStatus) -> String {
     let last_apply = status.spent_plans.first().map_or("", String::as_str);
     let text = format!(

@@ -1,4 +1,7 @@
 //! Determines which Workspace uses a state. A state without a Workspace is *retained*.
+//!
+//! When a namespace is deleted, its states can be *moved* to the operator's namespace. The *origin* of a state is the
+//! namespace of the Workspace that used it.
 
 use std::collections::BTreeMap;
 
@@ -78,7 +81,9 @@ impl StateUsers {
             return Some(format!("{}/{name}", entry.slot.namespace()));
         }
 
-        // Only a Workspace in the original namespace uses a moved state, not one in a recreated namespace.
+        // A moved state is still in use while its Workspace remains in the terminating namespace. If that namespace has
+        // been recreated, a new Workspace can name the same Secret without using the moved state. So a Workspace counts
+        // only if it is the recorded owner, or if it names the old Secret and is being deleted.
         let (namespace, secret) = entry.moved_from.as_ref()?;
         let user = self.of(namespace).iter().find(|user| {
             let is_owner = entry.owner.as_ref().is_some_and(|owner| owner.uid == user.uid);

@@ -2,8 +2,10 @@
 //! merged. Pure.
 //!
 //! A PlanApproval, here called a `Review`, names only a digest. Its changes come from the PullRequest's status, which
-//! has an *entry* for each Workspace with the plans of its previews. `workspace::observe::holds` uses the result to
-//! *hold* the rejected changes, so that they need approval in every later plan, and to end those holds.
+//! has an *entry* for each Workspace with the plans of its previews.
+//!
+//! `workspace::observe::holds` uses the rejections to *hold* their changes, so that those changes need approval in
+//! every later plan. It also uses the result to decide when such a hold ends.
 
 use std::collections::BTreeMap;
 
@@ -29,12 +31,12 @@ pub(crate) struct PreviewDecisions {
 #[derive(Clone, Debug)]
 pub(crate) struct Rejection {
     pub(crate) review: Review,
-    /// Identifies the rejection in its hold.
+    /// The text by which a hold refers to this rejection. It has the names of the PullRequest and the PlanApproval.
     pub(crate) request: String,
     /// The rejected changes. If the preview is unknown, every change counts as rejected.
     pub(crate) changes: ChangeSet,
-    /// The changes of each preview of the pull request's other commits, until the Workspace has acted on the
-    /// merge.
+    /// The changes of each preview of the pull request's commits other than the rejected one. Empty once the Workspace
+    /// has applied the merge, or found nothing to change.
     related: Vec<ChangeSet>,
     is_merged: bool,
     /// Whether the Workspace has applied the merge.
@@ -61,8 +63,8 @@ impl Rejection {
 }
 
 impl PreviewDecisions {
-    /// Collects the `reviews` that name a pull request. `listed` has the changes in the annotations of rejections, by
-    /// the name of the PlanApproval.
+    /// Collects the `reviews` that name a pull request. A rejection can also list its changes in an annotation.
+    /// `listed` has those changes, by the name of the PlanApproval.
     ///
     /// Call this before `MergedRequests::require_merge`, which disqualifies the approvals of unmerged pull requests.
     pub(crate) fn new(
@@ -79,11 +81,11 @@ impl PreviewDecisions {
             let object = objects
                 .iter()
                 .find(|object| object.metadata.name.as_ref() == Some(name));
-            let request = object.and_then(|object| object.status.as_ref());
-            let entry = request.and_then(|request| entry(request, workspace));
+            let status = object.and_then(|object| object.status.as_ref());
+            let entry = status.and_then(|status| entry(status, workspace));
 
             if review.spec.decision == ApprovalDecision::Reject {
-                let rejection = rejection(review, name, request, entry, listed.get(&review.name));
+                let rejection = rejection(review, name, status, entry, listed.get(&review.name));
                 decisions.rejections.push(rejection);
             } else if review.unverified.is_none() {
                 let changes = changes_of(entry, |plan| plan.digest == review.spec.digest);
@@ -112,7 +114,8 @@ fn rejection(
     entry: Option<&WorkspacePreview>,
     listed: Option<&ChangeSet>,
 ) -> Rejection {
-    // A new preview of the same commit differs only by the changes of the target branch.
+    // The rejected commit can have several previews, which differ only by changes to the target branch. The rejection
+    // applies to all of them.
     let plans = || entry.iter().flat_map(|entry| entry.plans());
     let rejected = plans().find(|plan| plan.digest == review.spec.digest);
     let rejected_commit = rejected.map(|plan| &plan.head_commit);
@@ -141,7 +144,8 @@ fn rejection(
 
 /// The changes of the rejected preview, and those that the rejection lists.
 ///
-/// If neither is known, the changes of all previews count as rejected, or without any of those every change.
+/// If both are unknown, the changes of all previews in `entry` count as rejected. If those are unknown too, every
+/// possible change counts as rejected.
 fn rejected_changes(
     review: &Review,
     entry: Option<&WorkspacePreview>,

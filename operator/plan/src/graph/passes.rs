@@ -1,4 +1,6 @@
 //! Builds the graph in a sequence of passes.
+//!
+//! An *orphan* is a resource that is in the state but not in the configuration.
 
 use std::sync::Arc;
 
@@ -50,7 +52,8 @@ pub fn build(inputs: &GraphInputs<'_>, until: Option<&str>) -> Graph<Node> {
     build_with(inputs, until, OrphanEdges::Include)
 }
 
-/// Whether the dependents of a module wait for its orphans.
+/// Whether the dependents of a module wait for its orphans. The edges to orphans can form a cycle, and the planner then
+/// builds the graph again without them.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OrphanEdges {
     Include,
@@ -157,7 +160,9 @@ fn add_actions(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     }
 }
 
-/// Adds the requested actions or, without any, chains each resource's trigger entries after the resource.
+/// Adds a node for each action that the user asked to invoke. If the user asked for none, adds the entries of each
+/// resource's `action_trigger` blocks instead. The first entry depends on the resource, and each later entry on the one
+/// before it.
 fn add_triggers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     for action in inputs.invoke {
         graph.depend(Node::Request(action.clone()), Node::Action(action.config()));

@@ -54,9 +54,10 @@ impl Enclosure {
         node.map(value, |_, child, item| inner.plan(child, item))
     }
 
-    /// Returns the planned form of a null or unknown value.
+    /// Returns the planned form of a null or unknown value. If the read will supply the value, the result is a
+    /// placeholder: unknown or, inside a set, null.
     fn placeholder(self, node: SchemaNode<'_>, value: &Value) -> Value {
-        let computed = match node {
+        let is_supplied_by_read = match node {
             SchemaNode::Attribute(attribute) => attribute.computed && value.is_null(),
             SchemaNode::Blocks(nested) => nested.nesting == Nesting::Group && value.is_null(),
             SchemaNode::Block(_) if self != Self::Set => true,
@@ -66,7 +67,7 @@ impl Enclosure {
         };
 
         match self {
-            _ if !computed => value.clone(),
+            _ if !is_supplied_by_read => value.clone(),
             Self::Root => Value::unknown(node.ty()),
             // The configured type preserves the collection's element type where the schema is dynamic.
             Self::Indexed => Value::unknown(value.ty()),
@@ -110,8 +111,9 @@ fn fill(node: SchemaNode<'_>, config: &Value, prior: &Value) -> Value {
 /// Chooses the proposed value where the configuration is null or unknown.
 fn fill_unset(node: SchemaNode<'_>, config: &Value, prior: &Value) -> Value {
     let inherits = match (node, config.is_null()) {
-        // An unset computed attribute takes its prior value. The exception is a prior value with parts that only a
-        // configuration can set: the user must have removed the attribute since.
+        // An unset computed attribute takes its prior value, with one exception. If the attribute is optional and its
+        // prior value has parts that only a configuration can set, the user once set the attribute and has now removed
+        // it. The attribute then stays null.
         (SchemaNode::Attribute(attribute), true) => {
             attribute.computed && !(attribute.optional && has_argument(node, prior))
         }

@@ -49,7 +49,8 @@ pub(crate) struct Plugin {
     loaded: OnceCell<Arc<LoadedSchema>>,
     /// The call during which the process exited or timed out.
     fatal_call: OnceLock<&'static str>,
-    /// The process's entry in the memory gate, while a run uses the process.
+    /// The process's entry in the *memory gate*, which delays provider starts to stay within the memory limit. It is
+    /// set while a run uses the process.
     admission: Mutex<Option<Admission>>,
 }
 
@@ -59,7 +60,8 @@ pub(super) struct SidecarConnection {
     pub(super) config: SidecarConfigDigest,
 }
 
-/// The digest of the only configuration that a run may give a sidecar. The run's connections share it.
+/// The digest of the first provider configuration that a run sends to a sidecar. The run may not send a different one.
+/// All of the run's connections to that sidecar share this value.
 pub(crate) type SidecarConfigDigest = Arc<OnceLock<[u8; 32]>>;
 
 /// The delay between attempts to connect to a sidecar, which doubles up to the maximum.
@@ -240,7 +242,7 @@ impl Plugin {
         let _ = self.loaded.set(loaded);
     }
 
-    /// Requests the schema, and returns it together with its packed form.
+    /// Requests the schema, and returns it together with its *packed* form, the compact encoding in which it is cached.
     pub(crate) async fn fetch_schema(&self) -> CallResult<(Arc<LoadedSchema>, Bytes)> {
         let response = self.client.schema().await;
         if let (Some(attached), Err(error)) = (&self.attached, &response)

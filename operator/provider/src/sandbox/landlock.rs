@@ -57,7 +57,8 @@ pub(super) enum Failure {
     Unsupported,
     #[error("the kernel rejected the ruleset: {0}")]
     Rejected(io::Error),
-    /// Out of memory or file descriptors. A tenant can cause this, so it must never lead to a weaker sandbox.
+    /// Out of memory or file descriptors. A tenant can cause this failure on purpose, so it must never lead to trying a
+    /// weaker level.
     #[error(transparent)]
     Exhausted(RulesetError),
 }

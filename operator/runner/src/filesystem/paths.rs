@@ -15,7 +15,8 @@ const MAX_LINKS: u32 = 255;
 /// The process's working directory before [`change_directory`].
 static ORIGINAL: OnceLock<PathBuf> = OnceLock::new();
 
-/// Changes the process's working directory, as `-chdir` does. For a root module there, `path.cwd` remains the old one.
+/// Changes the process's working directory, as `-chdir` does. For a root module in the new directory, `path.cwd`
+/// remains the original working directory.
 pub fn change_directory(directory: &Path) -> io::Result<()> {
     let original = absolute(Path::new("."))?;
     env::set_current_dir(directory)?;
@@ -31,7 +32,7 @@ pub(crate) fn before_chdir(root: &Path) -> Option<&'static Path> {
 
 /// The absolute path of a directory. For the shell's working directory that is `$PWD`, which may contain symbolic links.
 pub(crate) fn absolute(directory: &Path) -> io::Result<PathBuf> {
-    // Terraform uses `$PWD` only if it names the directory, and that is also the current one.
+    // As in Terraform, `$PWD` is used only if it leads to `directory`, and `directory` is the working directory.
     if let Ok(shell) = env::var("PWD")
         && shell.starts_with('/')
         && is_same(Path::new(&shell), directory)
@@ -81,7 +82,8 @@ fn follow(root: &Path, path: &Path, resolved: &mut PathBuf, links: &mut u32) -> 
                     *links += 1;
                     follow(root, &target, resolved, links)?;
                 }
-                // Reading the directory reports a path that does not exist.
+                // The entry is not a link, or does not exist. A missing entry is reported later, when the caller reads
+                // the directory.
                 Err(_) => resolved.push(name),
             },
             other => resolved.push(other),

@@ -1,7 +1,10 @@
 //! Records how an unpacked tree differs from its package, so that the package's own entries can be recovered.
 //!
-//! The record is stored outside the tree. A package with a link and a package with a copy in its place have the same
-//! digest, and therefore share one cache entry.
+//! Unpacking replaces each symbolic link with a copy of its target. It omits invalid entries and unsafe links, and adds
+//! a *marker* file with the error message to their directory.
+//!
+//! The record is stored outside the tree, so it does not affect the tree's digest. A package with a link and a package
+//! with a copy in its place therefore have the same tree digest, and share one cache entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +18,8 @@ use crate::hash::hash_parts;
 pub(crate) struct Substitutions {
     /// The target of each symbolic link, including dangling and unsafe ones.
     pub(crate) links: BTreeMap<String, String>,
-    /// The error message of each entry with an invalid name. The name is empty if a file system cannot store it.
+    /// The error message of each entry with an invalid name. If a file system cannot store the name, the last component
+    /// of the path is empty.
     pub(crate) omitted: BTreeMap<String, String>,
     /// The marker files that were added for omitted entries and unsafe links.
     pub(super) markers: BTreeSet<String>,
@@ -29,7 +33,7 @@ impl Substitutions {
             || parents(path).any(|dir| self.links.contains_key(dir))
     }
 
-    /// A hash that identifies the package together with its tree digest.
+    /// A hash of the substitutions. This hash and the tree's digest together identify the package.
     pub(crate) fn digest(&self) -> String {
         let links = self
             .links

@@ -140,8 +140,10 @@ pub(super) fn number(parser: &mut Parser<'_>, token: Token) -> Option<Literal> {
     None
 }
 
-/// Whether Go's `big.ParseFloat` accepts the token. It requires a binary exponent, which it derives from the mantissa
-/// and the decimal exponent, to fit in 32 bits.
+/// Whether Go's `big.ParseFloat` accepts the token.
+///
+/// Apart from the syntax, that function requires the number's binary exponent to fit in an `i32`. It computes that
+/// exponent as the decimal exponent, minus the number of fraction digits, plus the bit length of the mantissa.
 pub(crate) fn is_number(text: &str) -> bool {
     let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
     let Ok(exponent) = exponent.parse::<i64>() else {

@@ -11,8 +11,8 @@ use crate::{
     json::{self, WireError},
 };
 
-/// An unknown list of known length becomes a list of unknown elements. This limits their total in one message, because
-/// declaring such a list takes only a few bytes.
+/// The maximum number of unknown elements that one message can create. An unknown list of known length is decoded as a
+/// list of that many unknown elements. Without a limit, a few bytes could therefore allocate a huge list.
 const MAX_UNKNOWN_ELEMENTS: u64 = 1 << 18;
 
 const UNEXPECTED_END: &str = "unexpected end of MessagePack data";

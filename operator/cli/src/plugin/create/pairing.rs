@@ -1,7 +1,10 @@
 //! Groups a module's variable files and backend files into environments by their names, without I/O.
 //!
-//! An environment starts from a *seed*, which is the one file that shows that it exists. It then gets the other files that
-//! apply to the seed's label. The module `label` defines labels and layers. For example:
+//! A file's *label* is the words of its path that name an environment. A *layer* is a file that several environments
+//! share. The module `label` derives both.
+//!
+//! An environment starts from a *seed*, the one file that shows that the environment exists. The environment then gets
+//! the other files that apply to the seed's label. For example:
 //!
 //! ```text
 //! vars/prod.tfvars     the seed of `prod`
@@ -29,7 +32,7 @@ pub(super) struct Pairing {
     pub(super) spelling: Option<String>,
     pub(super) variable_files: Vec<String>,
     pub(super) backend_files: Vec<String>,
-    /// Options for the files that the environment may need too.
+    /// The command-line options for further files that the environment may need, such as `--var-file secrets.tfvars`.
     pub(super) choices: Vec<String>,
 }
 
@@ -127,8 +130,10 @@ impl Subject<'_> {
     }
 }
 
-/// Selects one file for each environment. Files with [`Relation::General`], which other modules may use too, define
-/// environments only if the module's own files do not.
+/// Selects the seed of each environment.
+///
+/// The seeds are normally the module's own files that are not layers. If there are none, two other kinds of files can
+/// be seeds: the module's own layers, and files with [`Relation::General`], which other modules may use too.
 fn seeds<'a>(subject: &Subject, files: &'a [Labelled<'a>]) -> Vec<&'a Labelled<'a>> {
     let (general, own): (Vec<_>, Vec<_>) = files
         .iter()
@@ -159,8 +164,8 @@ fn seeds<'a>(subject: &Subject, files: &'a [Labelled<'a>]) -> Vec<&'a Labelled<'
     };
     let mut seeds = by_key(FileKind::Variables);
     let backends = by_key(FileKind::Backend);
-    // Backend files add environments only if every variable file has a backend file with its label. Otherwise an
-    // unmatched backend file may belong to an unmatched variable file, under another name.
+    // A backend file becomes an additional seed only if every variable seed has a backend file with the same label.
+    // Otherwise, `prod.tfvars` and `production.hcl`, for example, could be one environment under two names.
     if seeds.keys().all(|key| backends.contains_key(key)) {
         for (key, file) in backends {
             seeds.entry(key).or_insert(file);
@@ -185,8 +190,10 @@ fn spelling(seed: &Labelled) -> Option<String> {
     (has_whole_label && !seed.is_layer).then(|| name.to_owned())
 }
 
-/// Builds the environment of a seed, with its files ordered from general to specific. Files of equal rank that set the same
-/// name are left out, because their order would decide the value.
+/// Builds the environment of a seed, with its files ordered from general to specific.
+///
+/// If two files of equal rank set the same name, their arbitrary order would decide the value. All files of that rank
+/// are then left out.
 fn assemble<'a>(subject: &Subject, seed: Option<&Labelled<'a>>, files: &[Labelled<'a>]) -> Pairing {
     let mut pairing = Pairing {
         label: seed.map(|seed| seed.label.clone()).unwrap_or_default(),

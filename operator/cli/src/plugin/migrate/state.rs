@@ -1,8 +1,10 @@
-//! Determines where tofu-controller stores an object's state.
+//! Determines where tofu-controller stores the state of a `Terraform` object.
 //!
-//! By default, it configures the `kubernetes` backend with the object's namespace, and its name as the suffix. Ashlar uses the
-//! same Secret and Lease. tofu-controller injects any other backend at run time, so the operator would find no trace of it in
-//! the source. If the object suggests such a backend, the Workspace starts suspended.
+//! By default, tofu-controller uses the `kubernetes` backend in the object's namespace, with the object's name as the
+//! suffix. Ashlar uses the same Secret and Lease, so that state needs no migration.
+//!
+//! tofu-controller injects any other backend at run time, so the operator would find no trace of that backend in the
+//! source. If the object's spec suggests such a backend, the Workspace therefore starts suspended.
 
 use ashlar_api::shell_word;
 use ashlar_store::kube::Slot;

@@ -33,6 +33,7 @@ pub(super) enum Stage {
     Denied,
     /// It depends on outputs that are not known yet, so no decision can refer to it.
     Provisional,
+    /// The Workspace is in `PlanOnly` mode, so the plan is never applied.
     PlanOnly,
     NoChanges,
     /// Its apply has started, and its outcome is not known.
@@ -54,7 +55,7 @@ pub(super) struct Subject<'a> {
     pub(super) created_at: Option<Timestamp>,
     /// Empty unless the plan is pending. An older operator publishes none.
     pub(super) obstacles: &'a [Obstacle],
-    /// What the merge is expected to do with a preview that lists no obstacles.
+    /// A description of what is expected to happen after the merge. Set only for a preview that lists no obstacles.
     pub(super) outlook: Option<String>,
     pub(super) rules: &'a [RuleResult],
     pub(super) checks: Vec<&'a CheckResult>,
@@ -109,7 +110,8 @@ impl<'a> Records<'a> {
         let stage = self.own_stage(digest, plan, outcome);
 
         let first_run = self.runs.iter().rfind(has_digest);
-        // The last Run of another plan before this one.
+        // The Runs are ordered newest first, so this finds the latest Run that precedes this plan and has another
+        // digest.
         let earlier = self
             .runs
             .iter()
@@ -167,8 +169,8 @@ impl<'a> Records<'a> {
         // Only the run of an apply has a name.
         let is_applying = plan.is_some() && view.fields().run.as_ref().is_some_and(|run| run.name.is_some());
 
-        // The first match wins, so an apply's outcome takes precedence over the plan having been replaced. After the
-        // test of `is_current`, the plan is the current one and has changes, so `plan::pending` fails only in
+        // The first match wins, so the outcome of an apply takes precedence over `Replaced`. The arms after `Replaced`
+        // see only the current plan, and only if it has changes. For such a plan, `plan::pending` fails only in
         // `PlanOnly` mode.
         match plan.map(|plan| plan.standing) {
             Some(Standing::Applied) => Stage::Applied,

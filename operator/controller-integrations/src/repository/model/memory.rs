@@ -1,4 +1,5 @@
-//! Everything that a Repository's task carries from one step to the next. A restart retains only the stored statuses.
+//! The in-memory data that a Repository's task carries from one step to the next. A restart loses this data, except for
+//! the statuses that are stored in the cluster.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +62,8 @@ impl Memory {
         }
     }
 
-    /// Records how a preview ended. Returns its phase, if that is final.
+    /// Records how a preview ended. Returns the preview's phase, unless a check can still change it or the result is no
+    /// longer wanted.
     pub(crate) fn record_result(
         &mut self,
         key: &PreviewKey,
@@ -84,7 +86,8 @@ impl Memory {
         tracker.record_result(entries, &key.workspace, evaluation, scope, now)
     }
 
-    /// Registers the plans with checks that another process has recorded.
+    /// Starts tracking the checks that are listed in the stored statuses, but that this process does not know. Another
+    /// process, such as this replica before a restart, recorded them.
     pub(crate) fn adopt_checks(&mut self, targets: &Targets) {
         self.for_each_open(|request, tracker| {
             tracker.adopt_checks(&request.status.workspaces, |workspace| {
@@ -112,8 +115,8 @@ impl Memory {
 
     /// Makes the open pull requests with this head commit post their commit statuses again.
     ///
-    /// Call it when another pull request that had this head is closed or gets a new head. The host may
-    /// still show its result.
+    /// Call this when another pull request with the same head commit is closed or gets a new head. Commit statuses
+    /// belong to the commit, so the host may still show the result of that other pull request.
     pub(crate) fn outdate_statuses_of(&mut self, head: &str) {
         for request in self
             .open_mut()

@@ -25,8 +25,9 @@ use crate::workspace::{
 
 /// The time limit of the check. It is short, because the apply holds the state lock meanwhile.
 const SOURCE_TIMEOUT: Duration = Duration::from_secs(10);
-/// The time limit if the previous check was slow. Without it, a slow server and a long queue would cancel every apply.
-/// It must be less than the two minutes for which a run waits for its confirmation.
+/// The longer time limit that applies if the previous check was slow. With only the short limit, a slow server and a
+/// long queue would cancel every apply. This limit must be less than the two minutes for which a run waits for its
+/// confirmation.
 const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The revisions that must be unrelated for an apply to start.
@@ -34,15 +35,17 @@ const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) struct LaterRevisions {
     /// Whether the server must be asked for its latest revision.
     pub(super) includes_latest: bool,
-    /// The revisions to which peers, the dependencies with the same source, have moved on.
+    /// The revisions of *peers* that differ from the Workspace's revision. A peer is a dependency with the same source.
     of_peers: BTreeSet<String>,
     /// The merged pull requests whose approvals and reviews still count.
     merged: Vec<PullRequest>,
 }
 
 impl LaterRevisions {
-    /// Edits the snapshot so that the gate finds the dependencies at the Workspace's revision, as they were when the apply was
-    /// queued. The gate's decision holds only if [`Self::are_unrelated`] confirms that assumption.
+    /// Collects the revisions of the peers, and replaces each one in the snapshot with the Workspace's own revision.
+    ///
+    /// The gate then sees the peers as they were when the apply was queued. Its decision holds only if
+    /// [`Self::are_unrelated`] confirms that the replaced revisions are unrelated.
     pub(super) fn assume_unrelated(snapshot: &mut Snapshot<'_>) -> Self {
         let mut later = Self::default();
         let Contents::Read {
@@ -134,8 +137,9 @@ impl LaterRevisions {
 
     /// Whether a merged pull request whose approval the plan relies on may have been reverted before `revision`.
     ///
-    /// Equal files do not rule that out, because a later commit can restore them. The revert still ends the approvals
-    /// and reviews of the preview, so the Git host is asked. No answer counts as a revert.
+    /// A revert invalidates the approvals and reviews of the pull request's preview, even if a later commit restores
+    /// the files. Comparing the files cannot detect that case, so the Git host is asked. A failed request counts as a
+    /// revert.
     async fn may_hide_revert(&self, context: &Context, observed: &Observed, revision: &str) -> bool {
         let (Some(host), Some(plan)) = (&context.options.host_reader, &observed.status.plan) else {
             return false;

@@ -1,10 +1,12 @@
 //! Decides when to ask Argo CD, Flux and Helm about a Workspace, and what to ask them. [`crate::cluster::gitops`] makes
 //! the requests.
 //!
-//! A tool also deletes a Workspace in order to rename or move it, and its resources must then be kept for the
-//! *successor*, the Workspace that continues with its state. The tool's *intent* says whether there is *evidence* of
-//! such a change. The *owner* is the Application, Kustomization or release that manages the Workspace, and a *prune* is
-//! a deletion by it.
+//! A Workspace is *tracked* if one of these tools manages it. Its *owner* is the Application, Kustomization or release,
+//! and a *prune* is a deletion by that owner.
+//!
+//! A tool also prunes a Workspace in order to rename or move it. The resources must then be kept for the *successor*,
+//! the Workspace that continues with the same state. The tool's *intent* says whether its objects show *evidence* of a
+//! successor.
 //!
 //! | Function | Question | Asked |
 //! |---|---|---|
@@ -42,7 +44,7 @@ use crate::{
 /// How long the destroy of a tracked Workspace waits for a successor, or for evidence of one.
 const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
 
-/// The age limit of the list of all Applications or Kustomizations with which a destroy is confirmed.
+/// The maximum age of the cached list of all Applications or Kustomizations when a destroy is confirmed.
 const MAX_CONFIRMATION_AGE: SignedDuration = SignedDuration::from_secs(60);
 
 /// The name under which the warning about an unreadable Application is dismissed.
@@ -52,13 +54,14 @@ pub(crate) const APPLICATION_UNREADABLE: &str = "ApplicationUnreadable";
 #[derive(Clone, Copy)]
 pub(super) enum Purpose {
     Decision,
-    /// A run holds the lock and waits to apply, so the shared lists must be recent.
+    /// A run holds the lock and waits to apply, so the cached lists of owners must be recent.
     Confirmation,
 }
 
 /// The time until which the destroy of a deleted, tracked Workspace waits.
 ///
-/// Argo CD prunes before it applies, and every tool reports a prune in its own status only afterwards.
+/// The wait has two reasons. Argo CD prunes before it applies, so the successor may not exist yet. And every tool
+/// updates its own status only after a prune, so that status may still be outdated.
 pub(crate) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
     let deleted_at = workspace.metadata.deletion_timestamp.as_ref()?.0;
     if !tracker::is_tracked(&workspace.metadata) {
@@ -69,8 +72,9 @@ pub(crate) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
 
 /// Completes `neighbors` with what the GitOps tools show.
 ///
-/// For a deletion that would destroy resources, it sets `intent`. Before a deletion, it sets `is_exposed`, which warns
-/// the user if that intent would not be readable.
+/// If the Workspace is being deleted and that would destroy resources, this sets `intent`. If the Workspace is not
+/// being deleted, this sets `is_exposed`, which warns the user that the operator could not read the intent of a
+/// deletion.
 pub(super) async fn complete(
     context: &Context,
     workspace: &Workspace,
@@ -141,7 +145,10 @@ async fn is_exposed(context: &Context, workspace: &Workspace) -> Option<bool> {
     Some(!is_readable)
 }
 
-/// Returns `None` unless a tool tracks the Workspace, and the states are leaving its namespace.
+/// Reads the Workspace's namespace, with the owners of the states that have already been moved out of it.
+///
+/// Returns `None` unless a tool tracks the Workspace, the namespace is terminating, and the operator is configured to
+/// move states out of such a namespace.
 async fn read_terminating_namespace(
     context: &Context,
     workspace: &Workspace,
@@ -174,7 +181,8 @@ async fn read_terminating_namespace(
 
 /// Whether an Argo CD sync may be about to create the successor of a Workspace that is deleted without a destroy.
 ///
-/// Such a deletion does not wait for the deadline. Fails if a request failed.
+/// Such a deletion does not wait for `successor_deadline`, so the owner's status may not show the prune yet. Fails if a
+/// request failed.
 pub(crate) async fn expects_successor(
     context: &Context,
     workspace: &Workspace,
@@ -198,7 +206,8 @@ pub(crate) async fn expects_successor(
 
     match context.gitops.intent(&context.client, &deletion).await {
         Intent::Failed(error) => Err(error),
-        // A Kustomization updates its inventory only after a prune.
+        // A Kustomization updates its inventory only after a prune, so it still lists a Workspace that it has just
+        // pruned. Only an Application's list counts as evidence here.
         Intent::Desired(SuccessorEvidence::Listed(owner)) => Ok(owner.kind == "Application"),
         Intent::Desired(SuccessorEvidence::MissingWorkspace(..) | SuccessorEvidence::Sibling(_)) => Ok(true),
         _ => Ok(false),
@@ -210,7 +219,8 @@ fn is_dismissed(workspace: &Workspace, warning: &str) -> bool {
     names.is_some_and(|names| names.split(',').any(|name| name.trim() == warning))
 }
 
-/// Finds out whether `obstacle` lasts because the sync that would remove it waits for this Workspace.
+/// Detects a deadlock with Argo CD: a sync waits for this Workspace, and only a later step of that sync would remove
+/// `obstacle`. For example, the Workspace needs a Secret that a later sync wave creates.
 pub(crate) async fn read_sync_wait(
     context: &Context,
     workspace: &Workspace,

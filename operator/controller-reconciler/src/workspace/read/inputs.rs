@@ -1,4 +1,7 @@
-//! Reads the objects that a Workspace references. A deleted Workspace uses stored copies of missing objects.
+//! Reads the objects that a Workspace references.
+//!
+//! Those objects can be deleted before the Workspace's destroy has run. A deleted Workspace therefore replaces missing
+//! objects with the *retained inputs*, which are copies that earlier reconciles stored.
 //!
 //! A Workspace with a ServiceAccount reads its references only as that account.
 
@@ -92,7 +95,8 @@ async fn add_outputs(
         return;
     };
 
-    // The event for a dependency's status can arrive before the one for its state.
+    // Watch the state Secret of each dependency too. The event for a dependency's status can arrive before the event
+    // for its state, so the reconcile that it triggers may still read the old outputs.
     for dependency in dependencies.workspaces.values() {
         if let Ok(slot) = WorkspaceRef::of(dependency).slot() {
             let secret = ObjectKey::new("Secret", slot.namespace(), &slot.secret());
@@ -118,7 +122,8 @@ async fn without_access(
     retained: Option<&RetainedInputs>,
     read: Result<ReferencedObjects, ReadError>,
 ) -> Result<ReferencedObjects, ReadError> {
-    // Use the retained inputs only if the same ServiceAccount read them. Otherwise another account could obtain them.
+    // Use the retained inputs only if the same ServiceAccount read them. Otherwise, a user could name another account
+    // and obtain Secrets that this account may not read.
     let has_copy = retained.and_then(|copy| copy.account.as_deref()) == Some(account);
     let unreadable = |error: InputError| ReferencedObjects {
         artifact: Some(Err(error)),
@@ -159,7 +164,8 @@ async fn without_access(
     }
 }
 
-/// How to create the account again. The advice does not name `onboard`, whose output would overwrite a Role that still exists.
+/// How to create the account again. The advice does not suggest the plugin's `onboard` command, because applying that
+/// command's manifests would overwrite a Role that still exists.
 fn account_advice(namespace: &str, account: &str) -> String {
     let object = format!("serviceaccount {} -n {namespace}", shell_word(account));
     format!(

@@ -60,9 +60,12 @@ fn state_history(stored: &Recovered) -> Vec<StateVersion> {
         .collect()
 }
 
-/// Clears a `StateElsewhere` failure, and makes a plan due, once the state was migrated or the check was disabled.
+/// Clears a `StateElsewhere` failure, and makes a plan due, once the state was migrated or the search for another state
+/// was disabled.
 ///
-/// Neither changes the input digest, which ends other failures.
+/// That failure means that the Workspace has no state, but another state may track its resources. Other failures end
+/// when the input digest changes. Migrating the state or disabling the check leaves that digest unchanged, so this
+/// failure must be cleared here.
 fn end_state_elsewhere(
     status: &mut WorkspaceStatus,
     spec: &WorkspaceSpec,
@@ -70,8 +73,8 @@ fn end_state_elsewhere(
     now: Timestamp,
 ) {
     let settings = RunSettings::of(spec);
-    let is_checked = settings.check_external_state || (settings.requires_vacancy() && is_absent(stored));
-    if is_checked && !has_managed_resources(stored) {
+    let is_searched = settings.check_external_state || (settings.requires_vacancy() && is_absent(stored));
+    if is_searched && !has_managed_resources(stored) {
         return;
     }
 
@@ -100,8 +103,8 @@ pub(super) fn ended_run(uncertain: Vec<UncertainChange>) -> Option<RunStatus> {
 
 /// Records that the apply of the plan with this digest has started.
 ///
-/// Its approval, replacements and action invocations are then used up, even if it fails. The status records them
-/// because the state can be restored from an older copy.
+/// The plan's approval, replacements and action invocations are then used up, even if the apply fails. The status
+/// records that too, because the state would forget it if a user restored an older copy.
 pub(crate) fn record_started_apply(status: &mut WorkspaceStatus, digest: &String) {
     if let Some(plan) = status.plan.as_ref().filter(|plan| plan.digest == *digest) {
         status.replaced.clone_from(&plan.replaced);
@@ -126,7 +129,9 @@ pub(crate) fn consume_approval(status: &mut WorkspaceStatus, digest: &String) {
 
 /// Returns the `ashlar.dev/settled` annotation if a run must handle it, and otherwise marks it as handled.
 ///
-/// It counts only for changes in the `published` status, so that an old annotation cannot acknowledge a later interruption.
+/// The annotation lists the addresses of the uncertain changes that a user has resolved. A run handles it only if it
+/// names a change that the `published` status already shows. Otherwise, an old annotation could acknowledge a later
+/// interruption.
 pub(crate) fn take_settled(
     status: &mut WorkspaceStatus,
     published: Option<&WorkspaceStatus>,

@@ -1,8 +1,8 @@
 //! Remembers the last load of each Workspace, so that a commit that does not change its files is not loaded again.
 //!
 //! A *load* parses the modules of a downloaded revision, and collects the Workspace's files. Its [`Footprint`] is the
-//! set of paths that it read, and a [`Listing`] has the hashes of all files of a revision. Before a fetch or a preview
-//! loads a revision, [`KnownLoads::find`] checks whether its listing matches an earlier footprint.
+//! set of paths that it read. A [`Listing`] has the hashes of all files of a revision. Before a fetch or a preview
+//! loads a revision, [`KnownLoads::find`] checks whether the revision's listing matches an earlier footprint.
 
 use std::{os::unix::fs::MetadataExt, sync::Arc};
 
@@ -50,8 +50,10 @@ struct Load {
     summary: Summary,
 }
 
-/// Identifies a cache entry. The digest does not cover empty directories, which can differ after an eviction, so the
-/// change time is included.
+/// Identifies an unpacked package in the source cache.
+///
+/// The digest does not cover empty directories. If a package is evicted, another one with the same digest but other
+/// empty directories can take its place. The directory's change time distinguishes the two.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct TreeId {
     digest: String,
@@ -64,6 +66,7 @@ pub(super) struct KnownLoads {
     /// By the UID of the Workspace.
     loads: Recent<(String, Purpose), Arc<Load>, MAX_LOADS>,
     listings: Flights<TreeId, Arc<Listing>, (), MAX_LISTINGS>,
+    /// The cached results of `is_complete`.
     completeness: Recent<TreeId, bool, MAX_TREES>,
 }
 
@@ -91,7 +94,8 @@ impl KnownLoads {
         None
     }
 
-    /// Remembers a load of `content`, unless it read the whole source, which no other revision matches.
+    /// Remembers a load of `content`. A load that read the whole source is skipped, because no other revision could
+    /// match its footprint.
     pub(super) async fn record(
         &self,
         (workspace, purpose): (&WorkspaceRef, Purpose),
@@ -113,7 +117,8 @@ impl KnownLoads {
         }
     }
 
-    /// Whether every entry of a package is known to be unpacked. The first call for a package blocks.
+    /// Whether a package is known to have no entry that unpacking omitted, such as an unsafe link. The first call for a
+    /// package does blocking I/O.
     pub(super) fn is_complete(&self, content: &Content) -> bool {
         let Some(id) = tree_id(content) else { return false };
         self.completeness.get(&id).unwrap_or_else(|| {
@@ -122,8 +127,8 @@ impl KnownLoads {
         })
     }
 
-    /// The hashes of a package's files, or `None` if it cannot be read. The caller then loads the package, which reports
-    /// the error if it concerns the Workspace's own files.
+    /// The hashes of a package's files, or `None` if the package cannot be read. The caller then does an ordinary load,
+    /// which reports the read error if it concerns the Workspace's own files.
     async fn listing(&self, content: &Content) -> Option<Arc<Listing>> {
         let read = async {
             let top = content.folder.clone();

@@ -36,7 +36,8 @@ impl View {
         })
     }
 
-    /// Converts a value that cannot be omitted.
+    /// Converts a value that cannot be omitted, such as a list element. Where an object would omit the value, the
+    /// result is null in the known tree, and `false` in the other two.
     fn element(self, value: &Value) -> Json {
         let filler = if self == Self::Known {
             Json::Null

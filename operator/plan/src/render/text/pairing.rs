@@ -86,8 +86,10 @@ pub(super) fn by_content(old: &[Value], new: &[Value]) -> Vec<Pair> {
     align(old, new, |item| matches!(item.data(), Data::Object(_)))
 }
 
-/// Pairs the elements of a common subsequence. Between those, a removed element is paired with the next added one if
-/// both are `editable`, so that they appear as one changed element.
+/// Pairs the equal elements that form a common subsequence, the *matches*.
+///
+/// The elements in a *gap* between two matches are removed or added. A removed element is paired with the gap's next
+/// added element if both are `editable`, so that they appear as one changed element.
 pub(super) fn align<T: PartialEq>(old: &[T], new: &[T], editable: fn(&T) -> bool) -> Vec<Pair> {
     let matches = common_subsequence(old, new);
     let mut pairs = Vec::new();
@@ -113,7 +115,8 @@ pub(super) fn align<T: PartialEq>(old: &[T], new: &[T], editable: fn(&T) -> bool
     pairs
 }
 
-/// The indexes of a longest common subsequence, or only of the common ends if the rest is too long to search.
+/// The index pairs of a longest common subsequence. If the part between the common prefix and suffix is too long to
+/// search, only that prefix and suffix are returned.
 fn common_subsequence<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
     let is_equal = |(a, b): &(&T, &T)| a == b;
     let prefix = old.iter().zip(new).take_while(is_equal).count();

@@ -55,8 +55,8 @@ struct OpenInstance<'a> {
     address: ResourceInstance,
     provider: Arc<dyn Provider>,
     body: &'a Body,
-    /// The private data from opening. The close call uses it even after renewals. Behavior reference: Terraform
-    /// `node_resource_ephemeral.go`.
+    /// The private data that the provider returned when it opened the instance. The close call sends this data, even if
+    /// renewals have returned newer data. Behavior reference: Terraform `node_resource_ephemeral.go`.
     opened: Vec<u8>,
     /// The private data for the next renewal, or `None` once closed. The lock makes closing wait for a running renewal.
     private: async_lock::Mutex<Option<Vec<u8>>>,
@@ -100,7 +100,7 @@ impl<'a> Ephemerals<'a> {
         self.open.lock().push(open);
     }
 
-    /// Removes the instances of one resource or, with `None`, all instances in reverse order of opening.
+    /// Removes and returns the instances of `resource`. With `None`, takes all instances, in reverse order of opening.
     fn take(&self, resource: Option<&ConfigResource>) -> Vec<Arc<OpenInstance<'a>>> {
         let mut open = self.open.lock();
         let Some(resource) = resource else {
@@ -142,7 +142,8 @@ impl<'a> Engine<'a> {
         loop {
             wait_until(self.outside, renew_at).await;
 
-            // A renewal takes no permit, so that it never waits for the calls that rely on it.
+            // Other provider calls take a permit, which limits their concurrency. A renewal takes none, because the
+            // calls that hold the permits may need this instance to stay valid.
             let mut private = open.private.lock().await;
             let Some(data) = &*private else { return };
             let reporter = self.start_progress(&open.address, None, Activity::Renew, None);

@@ -27,7 +27,8 @@ pub struct HcpWorkspace<'a> {
 }
 
 impl BackendClient {
-    /// Looks up a workspace. A missing one is an error, because the API hides the workspaces that a token cannot read.
+    /// Looks up a workspace. A missing workspace is an error, and not an empty state, because the API also reports a
+    /// workspace as missing if the token cannot read it.
     pub async fn open_hcp<'a>(&'a self, state: &'a HcpState) -> Result<HcpWorkspace<'a>> {
         let api = Api::connect(&self.http, state, self.deadline()).await?;
         let Some(name) = &state.name else {
@@ -71,7 +72,7 @@ impl HcpWorkspace<'_> {
         )
     }
 
-    /// Fails if the workspace lacks the tags or the project that the block selects.
+    /// Fails if the workspace lacks the tags or the project that the configuration's `cloud` block selects.
     pub async fn check_tags(&self) -> Result<()> {
         listing::check_tags(&self.api, self.state, self.name).await
     }

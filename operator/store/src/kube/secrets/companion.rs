@@ -1,5 +1,5 @@
-//! Secrets that accompany a state. They have two of its labels, so that one selector deletes them together with the
-//! state.
+//! Secrets that accompany a state, such as copies of its encryption keys. They have the state's workspace and suffix
+//! labels, so that one label selector can delete them together with the state.
 
 use std::collections::BTreeMap;
 

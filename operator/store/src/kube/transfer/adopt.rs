@@ -6,8 +6,11 @@
 //! 3. One write stores the state, its annotations, and a receipt that identifies this version of the source.
 //! 4. The source is deleted, its state Secret last.
 //!
-//! After an interruption, the command continues at step 4 if the target has the receipt, and otherwise starts again. The
-//! locks of a stopped command expire. If that command was only paused, it deletes nothing that a later holder has written.
+//! If the command is repeated after an interruption, it continues at step 4 if the target has the receipt. Otherwise it
+//! starts again.
+//!
+//! The locks of an interrupted command expire, so another client can take them. If the command was only paused and then
+//! resumes, fencing prevents it from deleting anything that the other client has written.
 
 use std::time::{Duration, Instant};
 
@@ -44,7 +47,8 @@ const ADOPTED_BY: &str = "ashlar.dev/adopted-by";
 const RECEIPT: &str = "ashlar.dev/adopted-from";
 const LOCK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Merges the records that Workspaces stored with the source and with the target, in that order, and returns the one to store.
+/// Merges the source's record with the target's, which are passed in that order, and returns the record to store. A
+/// *record* is the data that a Workspace stores with its state, in case its status is lost.
 pub type MergeRecords<'a> = &'a (dyn Fn(Option<&str>, Option<&str>) -> Option<String> + Sync);
 
 /// Moves `source` to `target` for the Workspace named `workspace`. The caller has checked that no Workspace uses `source`.
@@ -134,7 +138,8 @@ impl Adoption<'_> {
 
     /// Copies the source unless the target already has its receipt, and then deletes the source.
     ///
-    /// The source is only claimed, not opened as a store, because an interrupted deletion leaves it unreadable.
+    /// An interrupted deletion leaves the source unreadable, so it is not opened as a store. Its Secrets are only
+    /// *claimed*: they get this lock's fencing number, which shuts out earlier lock holders.
     async fn run(&self, source_lock: &Lock) -> Result<(), Diags> {
         let client = self.client;
         let slot = &self.source.slot;
@@ -181,8 +186,8 @@ impl Adoption<'_> {
         }
     }
 
-    /// Reads the source with the keys that it names. If that fails, tries the target's keys: the source's key Secret may be
-    /// gone, and the Workspace's own may have the same key.
+    /// Reads the source with the encryption keys that it names. If that fails, tries the target's keys, because the
+    /// source's key Secret may be gone while the target's key Secret has the same key.
     async fn read_source(&self) -> Result<PulledState, Diags> {
         let slot = &self.source.slot;
         let keyring = self.target.keyring();
@@ -195,7 +200,8 @@ impl Adoption<'_> {
         }
     }
 
-    /// Decrypts the source's replica record, if it has one. Tries the same keys as [`Self::read_source`].
+    /// Decrypts the source's replica record, if it has one. That annotation identifies the versions of an external copy
+    /// of the state that may be overwritten. Tries the same keys as [`Self::read_source`].
     async fn replica_record(&self, source: &GuardedSecret) -> Option<String> {
         let secret = source.secret();
         annotation(secret, REPLICA)?;
@@ -240,8 +246,9 @@ impl Adoption<'_> {
             store.journal(missing).await?;
         }
 
-        // The owner gets the adopting Workspace's name, which excludes other Workspaces. It retains the old UID, so the
-        // Workspace then claims the state as if it had been deleted and recreated.
+        // The new owner annotation has the adopting Workspace's name, so that no other Workspace can use the state. The
+        // annotation keeps the previous owner's UID. The adopting Workspace therefore takes over the state in the same
+        // way as a Workspace that was deleted and recreated.
         let owner = recovered.owner.as_ref().map(|owner| StateOwner {
             name: self.workspace.to_owned(),
             uid: owner.uid.clone(),
@@ -266,8 +273,8 @@ impl Adoption<'_> {
     }
 }
 
-/// Whether `target` has no managed objects, and no uncertain changes of its own. An interrupted adoption may have left
-/// those of the source there.
+/// Whether `target` has no managed objects, and no uncertain changes of its own. The source's uncertain changes do not
+/// count, because an interrupted adoption may have copied them to the target.
 fn is_replaceable(target: &Recovered, source: &Recovered) -> bool {
     let has_managed_objects = target
         .state
@@ -277,8 +284,8 @@ fn is_replaceable(target: &Recovered, source: &Recovered) -> bool {
     !has_managed_objects && target.uncertain.iter().all(is_from_source)
 }
 
-/// Identifies a version of the source. It changes if a Workspace uses the source, but not if its other Secrets are
-/// deleted.
+/// Identifies a version of the source. The receipt changes if a Workspace uses the source. It depends only on the state
+/// Secret, so it stays the same while step 4 deletes the source's other Secrets.
 fn receipt(slot: &Slot, source: &Secret) -> String {
     let stored = source.data.as_ref().and_then(|data| data.get(state::KEY));
     let stored = digest(stored.map_or(&[][..], |value| &value.0[..]));
@@ -315,7 +322,8 @@ async fn delete_source(
 
     let mut names = list_names(&api, &ListParams::default().labels(&slot.selector())).await?;
     names.retain(|name| slot.part(name).is_some());
-    // The copy of the keys that a move created is deleted too. Any other key Secret belongs to a user.
+    // If the source was moved out of a deleted namespace, that move created its key Secret, which is deleted too. A key
+    // Secret with any other name belongs to a user, and is kept.
     if let Some(reference) = key_reference(&state_secret.secret().metadata)
         && source.moved_from.is_some()
         && reference.secret == slot.moved_keys()

@@ -54,7 +54,8 @@ impl Supplied<'_> {
         notes
     }
 
-    /// The required settings that neither `values` nor the environment has, and the settings whose value is [`MISSING`].
+    /// The required settings that neither `values` nor the environment has. Also lists the settings whose value was
+    /// replaced with [`MISSING`] because it may be secret.
     fn missing_settings<'a>(&self, arguments: &Arguments, values: &'a Assignments) -> Vec<&'a str> {
         let mut missing = arguments.required.to_vec();
         if arguments.backend == "s3" && !self.may_set("AWS_REGION") && !self.may_set("AWS_DEFAULT_REGION") {

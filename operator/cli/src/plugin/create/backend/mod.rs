@@ -131,9 +131,11 @@ impl Backend {
     }
 }
 
-/// Returns a key that is equal for two stacks if they select the same state, or `None` if the arguments select no state yet.
-/// An argument that comes from an environment variable is assumed to be the same for all stacks. The key can contain a
-/// credential, so it must not be printed.
+/// Returns a key that identifies the selected state, or `None` if the arguments select no state yet.
+///
+/// Two stacks, which are deployments of a root module, have equal keys if they select the same state. An argument that
+/// comes from an environment variable is assumed to be the same for all stacks. The key can contain a credential, so it
+/// must not be printed.
 pub(super) fn location(module: &RootModule, values: &Assignments, workspace: Option<&str>) -> Option<String> {
     let get = |name| text(values, name).filter(|value| *value != MISSING);
     let workspace = workspace.filter(|name| *name != "default");

@@ -19,7 +19,7 @@ use ashlar_value::{Type, Value};
 use super::cause::Causes;
 use crate::run::plan::summary::{MAX_CHANGES, MAX_PATHS, clip};
 
-/// Leaves room for the advice that follows the list.
+/// The size limit of the list of ignored drift in a warning. It leaves room for the advice that follows the list.
 const MAX_LIST_BYTES: usize = 150;
 
 /// The drift that a plan acts on. An instance is in both lists if only some of its attributes are ignored.
@@ -168,9 +168,11 @@ pub(crate) fn unmatched_rules(plan: &Plan, rules: &[DriftIgnore]) -> Vec<Diag> {
     let mut objects: Vec<_> = planned
         .map(|change| (change.address.to_string(), Candidate::Planned(&change.after)))
         .collect();
+    // A refresh-only or partial plan does not list every object, so the rules are also matched against the state.
     let mut scope = "";
     if plan.options.mode != Mode::Normal || !plan.is_complete() {
-        // Only the previous state has the objects that were deleted outside Ashlar.
+        // `prior_state` is the state after the refresh. Only `previous_state`, from before the refresh, has the objects
+        // that were deleted outside Ashlar.
         let stored = plan.prior_state.objects().chain(plan.previous_state.objects());
         objects.extend(stored.map(|(address, _, object)| (address.to_string(), Candidate::Stored(object))));
         scope = " in the state or the plan";

@@ -1,8 +1,9 @@
 //! Finds the sensitive values that the configuration itself publishes as constants. Pure.
 //!
-//! For example, a provider marks all data of a Kubernetes Secret as sensitive, including a user name such as `admin` that
-//! the configuration spells out. Searching the plan for copies of that text would only mask unrelated values. The value
-//! itself stays masked wherever it has a mark.
+//! Masking searches a plan for copies of each sensitive text, and skips the texts that this module finds. For example,
+//! a provider marks all data of a Kubernetes Secret as sensitive, including a user name such as `admin` that the
+//! configuration spells out. Searching for `admin` would only mask unrelated values. The value itself stays masked
+//! wherever it has a sensitive mark.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +23,7 @@ use serde_json::Value as Json;
 
 use crate::run::expressions::calls_of;
 
-/// A longer text is no ordinary setting.
+/// The maximum length of a text that counts as an ordinary setting. A longer text is treated as a credential.
 const MAX_BYTES: usize = 64;
 
 /// The sensitive texts that occur in a constant or a public variable, and that nothing declares or names as a

@@ -1,9 +1,12 @@
 //! Identifies the `prevent_destroy` arguments, `destroy = false` arguments and destroy events of a configuration. Pure.
 //!
-//! A destroy can use the configuration of the last applied plan. Adding one of these settings changes no object, so that
-//! plan may lack it. Plans therefore record an *identifier* for each setting in the baseline. Fetches record them in
-//! `status.source`, because a plan may never follow. A destroy compares the identifiers with its own, and stops instead of
-//! ignoring a setting.
+//! If the source is unavailable, a destroy uses the configuration of the last applied plan. Adding one of these
+//! settings changes no object and causes no apply, so that configuration may lack the setting. The destroy must then
+//! stop instead of ignoring the setting.
+//!
+//! To detect this, each setting has an *identifier*. Plans record the identifiers in the *baseline*, which is stored
+//! with the state. Fetches also record them in `status.source`, because a plan may never follow. A destroy compares the
+//! recorded identifiers with those of its own configuration.
 //!
 //! An identifier is a hash of the setting and its address. It is a stored format, and short because the baseline must fit
 //! in an annotation.
@@ -37,7 +40,8 @@ pub(in crate::run) fn of_planned(tree: &Tree) -> DestroySettings {
     identify(tree, settings)
 }
 
-/// The settings of a source. If loading it has failed, `tree` is incomplete, so the text counts too.
+/// The settings of a source. If loading the source has failed, `tree` is incomplete, so the text of the files is
+/// searched for settings too.
 pub(in crate::run) fn of_source(bundle: &Bundle, tree: &Tree, diags: &Diags) -> DestroySettings {
     let mut settings = identify(tree, declared(tree));
     if diags.has_errors() {
