@@ -114,8 +114,8 @@ fn rejection(
     entry: Option<&WorkspacePreview>,
     listed: Option<&ChangeSet>,
 ) -> Rejection {
-    // The rejected commit can have several previews, which differ only by changes to the target branch. The rejection
-    // applies to all of them.
+    // The rejected commit can have several previews, which differ only by changes to the target branch.
+    // The previews are therefore partitioned by commit, and not by digest.
     let plans = || entry.iter().flat_map(|entry| entry.plans());
     let rejected = plans().find(|plan| plan.digest == review.spec.digest);
     let rejected_commit = rejected.map(|plan| &plan.head_commit);

@@ -123,7 +123,7 @@ async fn without_access(
     read: Result<ReferencedObjects, ReadError>,
 ) -> Result<ReferencedObjects, ReadError> {
     // Use the retained inputs only if the same ServiceAccount read them. Otherwise, a user could name another account
-    // and obtain Secrets that this account may not read.
+    // and obtain Secrets that the new account may not read.
     let has_copy = retained.and_then(|copy| copy.account.as_deref()) == Some(account);
     let unreadable = |error: InputError| ReferencedObjects {
         artifact: Some(Err(error)),
