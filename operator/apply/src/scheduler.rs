@@ -33,7 +33,8 @@ pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyRes
     boxed_apply(inputs, hooks, None).await
 }
 
-/// Like [`apply_with_hooks`], with renewed provider arguments.
+/// Like [`apply_with_hooks`], but first runs the *preflight*, the phase before the first change. It *renews* the
+/// providers' arguments, such as credentials, by reading the data sources that supply them again.
 pub async fn apply_with_preflight(
     inputs: Inputs<'_>,
     hooks: &dyn Hooks,
@@ -79,8 +80,8 @@ async fn apply_and_save(
     }
 
     let instances = FinalValues::default();
-    // The renewal of credentials runs before any instance is applied, so its table of instances stays empty. It needs
-    // one because `terraform.applying` is true only if there is such a table.
+    // `FinalValues` holds the values of applied instances. The renewal of credentials runs before any instance is
+    // applied, so it gets an empty set. It cannot do without one, because `terraform.applying` would then be false.
     let no_instances = FinalValues::default();
     let context = ApplyContext::new(&inputs, &instances, hooks);
 
@@ -107,7 +108,7 @@ async fn apply_and_save(
     }
 
     let checks = match plan.options.mode {
-        // The refresh took place during planning, so the planned results describe the state that is stored.
+        // A refresh-only apply stores the state that was refreshed during planning, so the plan's results apply.
         Mode::RefreshOnly => check_results(&plan.checks),
         Mode::Normal | Mode::Destroy => check_results(&context.checks.lock()),
     };
@@ -160,7 +161,8 @@ async fn run_supervised<'a>(
         );
         engine.with_values(values)
     };
-    // The two tables of the renewal, which are described in `renewal/mod.rs`.
+    // Renewed values are evaluated apart from the apply's own. `first` is used before any change. `late` also sees the
+    // applied instances, for the providers that depend on them. See `renewal/mod.rs`.
     let first = engine_with(no_instances);
     let late = engine_with(context.instances);
 
@@ -206,9 +208,9 @@ async fn run_steps(
     let engine = &context.engine;
     report_imports(context);
     if context.needs_initial_save {
-        // Crash safety: the journal is replayed over the stored state, so save the planner's changes first.
-        // Otherwise the outcome of a moved object would duplicate it at its new address. If this save fails, no
-        // change starts.
+        // After a crash, the journal is replayed over the stored state, so that state must already have the planner's
+        // edits, such as moves. Otherwise the replay would add a moved object at its new address while it still exists
+        // at the old one. If this save fails, no change starts.
         context.state_writer.save().await;
     }
 

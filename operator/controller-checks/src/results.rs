@@ -1,8 +1,11 @@
 //! How the result of a check changes with each observation, and when the next attempt is due. Pure.
 //!
-//! A check runs in *attempts*, each of which is a Job. An attempt that passes or matches ends the check, and an
-//! inconclusive one is repeated with a backoff. `checker` calls [`update`] with what `jobs` has observed, and then
-//! *seals* the result with a keyed hash. The *export* is the stored copy of the plan that the check reads.
+//! A check runs in *attempts*, each of which is a Job. An attempt that passes, or that finds that the rule *matches*
+//! the plan, ends the check. An inconclusive attempt is repeated with a backoff. `checker` calls [`update`] with what
+//! `jobs` has observed, and then *seals* the result with a keyed hash.
+//!
+//! The *export* is the stored copy of the plan that the check reads. It can be missing: for example, a preview's export
+//! is deleted once its checks have ended, and a rule can change later. Only a new plan restores the export.
 
 use std::time::Duration;
 
@@ -44,7 +47,8 @@ pub(crate) fn pending(request: &CheckRequest, rule: &CheckRule) -> CheckResult {
     }
 }
 
-/// The pending result for a rule whose files or variables are temporarily unreadable. It preserves the recorded result.
+/// The pending result for a rule whose files or variables are temporarily unreadable. The result that was recorded
+/// earlier is embedded in it, so that it can be recovered once they are readable again.
 pub(crate) fn delayed(request: &CheckRequest, rule: &CheckRule, cause: &str) -> CheckResult {
     let message = format!("Rule {} is waiting for its check: {cause}.", rule.name);
     let result = CheckResult {
@@ -91,8 +95,8 @@ fn record_progress(state: &mut CheckState, rule: &CheckRule, progress: &str) {
     let result = &mut state.result;
     result.retry_at = None;
 
-    // While an inconclusive check is retried, its phase and message still report the last failure. The exception is a
-    // missing export, which must have returned if there is progress.
+    // While an inconclusive check is retried, its phase and message still report the last failure. A missing export is
+    // the exception: progress shows that the export exists again, so the check returns to `Pending`.
     if result.phase == CheckPhase::Pending || state.awaits_export {
         result.phase = CheckPhase::Pending;
         result.message = format!("Rule {} {progress}.", rule.name);

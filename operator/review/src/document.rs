@@ -1,4 +1,7 @@
-//! Reads the JSON of a diff. It has what the text omits, such as which of several blocks changes.
+//! Reads the JSON form of a diff.
+//!
+//! A diff is also published as text. The JSON has details that the text omits, such as which of several nested blocks
+//! changes.
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
@@ -37,7 +40,7 @@ pub(crate) struct Change<'a> {
 }
 
 impl Resource<'_> {
-    /// The address as the text has it.
+    /// The object's address as the text form of the diff writes it.
     pub(crate) fn object(&self) -> String {
         match &self.deposed {
             Some(key) => format!("{} (deposed object {key})", self.address),
@@ -54,7 +57,8 @@ impl Change<'_> {
     }
 }
 
-/// Writes the parts of two values that differ, with their positions, in a form that is only compared.
+/// Writes the parts of two values that differ, with their positions. The output is never displayed. It is only compared
+/// with the output for other objects, to find those that have the same change.
 pub(crate) fn write_differences(old: &Json, new: &Json, out: &mut String) {
     out.push('(');
     match (old, new) {
@@ -79,8 +83,9 @@ pub(crate) fn write_differences(old: &Json, new: &Json, out: &mut String) {
     out.push(')');
 }
 
-/// `old` with null in place of the parts that `new` lacks. The JSON has no value for an unknown part, so this removes
-/// the old values that become unknown.
+/// Returns a copy of `old` with null in place of each part that is absent or null in `new`.
+///
+/// The JSON omits a value that is unknown until the apply. The copy therefore lacks the old values that become unknown.
 pub(crate) fn remaining(old: &Json, new: &Json) -> Json {
     match (old, new) {
         (_, Json::Null) => Json::Null,

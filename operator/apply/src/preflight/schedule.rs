@@ -1,10 +1,12 @@
-//! Decides which steps run before the first change, and orders them with the renewed reads. It performs no I/O.
+//! Decides which tasks the preflight runs, and in which order. It performs no I/O.
 //!
-//! The *preflight* is the phase of an apply that precedes its first change. It configures providers and opens ephemeral
-//! resources in *early* steps. A step that depends on a change is *late*, and cannot run in that phase. The preflight
-//! also performs the *renewal*: it reads again the data sources that supply the providers' arguments, such as a token
-//! that may have expired since planning. The results, and the values computed from them, are *renewed*. They are stored
-//! in the *first table*, apart from the apply's own values (see `renewal/mod.rs`).
+//! The *preflight* is the phase of an apply that precedes its first change. It has two kinds of tasks:
+//!
+//! - *Early* steps configure providers and open ephemeral resources. A step that depends on a change is *late*, and
+//!   cannot run in the preflight.
+//! - The *renewal* reads again the data sources that supply the providers' arguments, such as a token that may have
+//!   expired since planning. The results, and the values computed from them, are *renewed*. They are stored apart from
+//!   the apply's own values, in the *first table* (see `renewal/mod.rs`).
 
 use std::collections::{HashMap, HashSet};
 
@@ -18,7 +20,7 @@ use crate::renewal::ProviderInputs;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Task {
     Step(StepId),
-    /// Gives a node its value in the first table of the renewal.
+    /// Computes the renewed value of a node, such as a data source or a local value, and stores it in the first table.
     Renew(Node),
 }
 
@@ -101,7 +103,7 @@ impl Schedule {
         self.lasting.contains(&Node::Resource(resource.clone()))
     }
 
-    /// Adds the early steps, and those that they wait for.
+    /// Adds the early steps, and all steps that they depend on.
     fn add_steps(&mut self, plan: &Plan) {
         let early = self.timings.values().filter_map(|timing| match timing {
             Timing::Early(id) => Some(*id),
@@ -125,9 +127,10 @@ impl Schedule {
         }
     }
 
-    /// Adds a task for each input of the providers.
+    /// Adds a `Renew` task for each node that the providers' arguments depend on.
     ///
-    /// A node that has an early step takes that step's result. The step in turn waits for the renewed values that it uses.
+    /// If a node has an early step, its `Renew` task waits for that step and takes the step's result. The step in turn
+    /// waits for the `Renew` tasks of the node's dependencies.
     fn add_renewals(&mut self, inputs: &ProviderInputs) {
         for node in inputs.graph.nodes() {
             let task = Task::Renew(node.clone());
@@ -176,7 +179,8 @@ fn late_steps(plan: &Plan) -> Vec<bool> {
     is_late
 }
 
-/// For each step, whether a change or action can use its value other than through a provider.
+/// For each step, whether a change or action can use the step's value. Use in a provider's configuration does not
+/// count.
 ///
 /// An ephemeral resource for which this is true must be opened with the planned values, because renewed ones could
 /// alter an approved change. The pass runs backwards, so it visits each step after all steps that wait for it.

@@ -120,7 +120,7 @@ impl Header {
         obstacles::failed_apply(&self.workspace).map(|failure| &*failure.message)
     }
 
-    /// Whether `message` only repeats the error that leads the page.
+    /// Whether `message` only repeats the error of the last apply, which the page already shows.
     pub(super) fn is_apply_error(&self, message: &str) -> bool {
         self.apply_error() == Some(message)
     }
@@ -199,7 +199,7 @@ pub(super) async fn runs(Extension(visitor): Extension<Visitor>, target: Target)
     })
 }
 
-/// Leads to the newest apply that failed, so that a page can link to it without listing Runs.
+/// Redirects to the newest apply that failed, so that a page can link to that Run without listing Runs.
 pub(super) async fn failed_apply(
     Extension(visitor): Extension<Visitor>,
     target: Target,
@@ -223,7 +223,7 @@ pub(super) async fn failed_apply(
 struct Resources<'a> {
     layout: Layout,
     header: &'a Header,
-    /// Each module with the rest of its addresses.
+    /// The resource addresses in each module, without the module's prefix.
     modules: BTreeMap<&'a str, Vec<&'a str>>,
 }
 

@@ -1,7 +1,8 @@
-//! Decides when one task may send a batch of messages from the outbox. Pure.
+//! Decides when a Notifier's task may send a batch of messages from the *outbox*, the queue in its status. Pure.
 //!
-//! The task *claims* the batch in the status, and sends it only once that status is stored. Another task sends it again
-//! only after the claim has expired. Every method that edits the status can be repeated after a write with an unknown result.
+//! The task first *claims* the batch: it writes its ID and an expiry time to each message. It sends the batch only once
+//! that status is stored. Another task, for example after a restart, sends the batch again only after the claim has
+//! expired. Every method that edits the status can be repeated after a write with an unknown result.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,7 +18,7 @@ use super::outbox::{self, MAX_ATTEMPTS};
 
 /// How long other tasks leave claimed messages alone.
 const CLAIM_DURATION: Duration = Duration::from_secs(45);
-/// The timeout of a request, and the time to record its outcome.
+/// How long an attempt can take: the timeout of its request, plus the time to record the outcome.
 const ATTEMPT_DURATION: Duration = Duration::from_secs(30);
 
 pub(super) struct Sender {
@@ -48,8 +49,10 @@ impl Sender {
         }
     }
 
-    /// Adds the outcome of the last attempt to the status, unless it is already there. Also withdraws a claim for which no
-    /// request was started, which does not count as an attempt. Call this before other edits.
+    /// Adds the outcome of the last attempt to the status, unless it is already there. Call this before other edits.
+    ///
+    /// If this task has a claim for which it started no request, the claim is withdrawn and does not count as an
+    /// attempt.
     pub(super) fn record(&self, status: &mut NotifierStatus, now: Timestamp) {
         if let Some(Attempt {
             numbers,
@@ -79,7 +82,7 @@ impl Sender {
         }
     }
 
-    /// Claims the messages with these IDs and moves them to the front, if a request is due.
+    /// If a request is due, claims the messages whose IDs are in `batch`, and moves them to the front of the outbox.
     pub(super) fn claim(&self, status: &mut NotifierStatus, batch: &BTreeSet<String>, now: Timestamp) {
         if self.next_due(status).is_none_or(|due| due > now) {
             return;

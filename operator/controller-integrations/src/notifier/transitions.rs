@@ -1,10 +1,10 @@
 //! Compares the facts about one Workspace with its record, and decides which messages are due. Pure.
 //!
-//! The records make each message appear once. A grace period delays the message about a condition that often ends by itself.
+//! The *facts* are what the Workspace's status shows now (see `facts`). The *record* has hashes of what was last
+//! reported about the Workspace (see `record`), so that no message is sent twice. Some conditions often end by
+//! themselves. They are reported only if they last for a *grace period*.
 //!
-//! The *facts* are what the Workspace's status shows now (see `facts`), and the *record* has hashes of what was last
-//! reported about it (see `record`). `tracker` calls [`Comparison::compare`] for each Workspace, and stores the new
-//! record together with the messages.
+//! `tracker` calls [`Comparison::compare`] for each Workspace, and stores the new record together with the messages.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -92,8 +92,9 @@ pub(super) struct Comparison<'a> {
     pub(super) name: &'a str,
     pub(super) facts: &'a WorkspaceFacts,
     pub(super) rules: &'a Rules,
-    /// Whether any Workspace's reminder is due in a chat. Reminders that have waited for half of their interval are
-    /// then sent early, so that they share one summary now and in the future.
+    /// Whether this Notifier posts to a chat, and the approval reminder of any Workspace is due. Other reminders that
+    /// have waited for half of their interval are then sent early. They all share one summary message, and are due
+    /// together from then on.
     pub(super) joins_reminders: bool,
     pub(super) now: Timestamp,
 }
@@ -106,7 +107,7 @@ impl Comparison<'_> {
             ..Transition::default()
         };
 
-        // The order is that in which the events of one status have happened.
+        // If one status shows several events, they have happened in this order.
         self.apply(&mut next);
         self.recovery(&mut next);
         self.drift(&mut next);
@@ -214,6 +215,7 @@ impl Comparison<'_> {
         }
     }
 
+    /// Reports *uncertain changes*, whose outcome is unknown after an interrupted apply.
     fn uncertain(&self, next: &mut Transition) {
         let event = NotifierEvent::UncertainChanges;
         let Resources { count, hash } = match self.facts.uncertain {
@@ -222,11 +224,13 @@ impl Comparison<'_> {
             Finding::Unknown => return,
         };
 
-        // The list of one apply shrinks while a user resolves its changes, which needs no further message.
+        // The list of uncertain changes shrinks while a user resolves them. A shorter list therefore needs no further
+        // message, unless it comes from another apply. `attempt` identifies the last apply that started.
         let record = &mut next.record;
         let attempt = self.facts.last_attempt;
         // In the record of an earlier release, `uncertain_attempt` is zero.
         let is_same_or_unknown_attempt = [0, attempt].contains(&record.uncertain_attempt);
+        // An Operation that resolves a change counts as a new attempt, but the remaining list is not new.
         let is_same_apply = self.facts.is_after_operation || is_same_or_unknown_attempt;
         let is_being_resolved = is_same_apply && count < record.uncertain_count;
         if hash != record.uncertain && !is_being_resolved {
@@ -241,6 +245,7 @@ impl Comparison<'_> {
         record.uncertain_attempt = attempt;
     }
 
+    /// Reports a plan that awaits approval or is denied, and sends the reminders for an approval.
     fn gate(&self, next: &mut Transition) {
         let timer = next.timers.approval.take();
         let plan = match self.facts.gate {

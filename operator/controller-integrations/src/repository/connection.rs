@@ -1,4 +1,4 @@
-//! A task's client of the Git host, and the schedule of its polls.
+//! The client with which a Repository's background task calls the Git host, and the schedule of its polls.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -36,16 +36,16 @@ pub(super) struct Connection {
     last_event: Option<Timestamp>,
     /// The number of failed requests since the last success, which determines the backoff.
     failures: u32,
-    /// Why the Secret is unusable, or the last request failed. Only a poll is attempted meanwhile.
+    /// Why the Secret is unusable, or why the last request failed. While this is set, the only requests are polls.
     pub(super) problem: Option<Problem>,
     /// Whether a webhook caused the current poll.
     pub(super) is_prompted: bool,
     pub(super) default_branch: Option<String>,
-    /// The latest commit of each branch that a stalled Workspace follows. A stalled Workspace has stopped fetching, so
-    /// its status does not have that commit.
+    /// The latest commit of each branch that a stalled Workspace follows. A stalled Workspace has stopped fetching its
+    /// source, so the commit cannot be read from its status.
     pub(super) branch_commits: BTreeMap<String, String>,
-    /// The name of another Repository of the namespace that posts the same commit status, and so would
-    /// overwrite this one's.
+    /// The name of another Repository in the namespace that posts a commit status with the same name. The two would
+    /// overwrite each other's status.
     pub(super) rival: Option<String>,
     /// Why the host rejected the last request for a merge queue.
     pub(super) queue_problem: Option<String>,
@@ -86,7 +86,8 @@ impl Connection {
         }
     }
 
-    /// Follows changes of the Secret, and the webhooks that any replica has recorded. Returns whether the client was replaced.
+    /// Replaces the client if the Secret has changed, and schedules a poll if any replica has recorded a new webhook.
+    /// Returns whether the client was replaced.
     pub(super) async fn update(&mut self, task: &Task, repository: &Repository) -> bool {
         let spec = &repository.spec;
         if spec.suspend {
@@ -162,7 +163,7 @@ impl Connection {
         self.problem = None;
     }
 
-    /// Ends the backoff once everything that was due has succeeded.
+    /// Resets the backoff. Call this once all requests that were due have succeeded.
     pub(super) fn record_success(&mut self) {
         self.failures = 0;
     }

@@ -15,7 +15,8 @@ use crate::{
 };
 
 const PURPOSE: &str = "planned outputs";
-/// The result of a Job must fit into a Secret, together with its log.
+/// The size limits of the values, and of the whole encoding. The outputs are part of a Job's result, which must fit
+/// into a Secret together with the Job's log.
 const MAX_VALUE_BYTES: usize = 128 << 10;
 const MAX_BYTES: usize = 192 << 10;
 
@@ -25,7 +26,8 @@ pub struct PlannedOutput {
     /// It can be wholly or partly unknown, and is null if the apply removes the output.
     pub value: Value,
     pub sensitive: bool,
-    /// The secret strings in `value` for which the Workspace would withhold this output; see [`crate::states::withheld`].
+    /// The secrets that `value` contains although the output is not declared sensitive. The Workspace would *withhold*
+    /// such an output from its status; see [`crate::states::withheld`].
     pub withheld: Vec<NamedSecret>,
 }
 

@@ -1,9 +1,10 @@
 //! Enforces the limits on an evaluation: steps, time, cancellation, memory, and the size and nesting of values.
 //!
 //! The evaluator runs these checks around each node of an expression, so that one configuration cannot exhaust a
-//! process that several Workspaces share. Steps are counted for each evaluation. The other limits belong to the run's
-//! [`Budget`], which all its evaluations share. *Work* is an estimate of the time spent, which decides when to read the
-//! clock: see `accounting`.
+//! process that several Workspaces share. A *step* is one visit to a node, and each evaluation counts its own steps.
+//! The other limits belong to the run's [`Budget`], which all its evaluations share. To *charge* memory is to count it
+//! against the memory limit. *Work* is an estimate of the time spent, which decides when to read the clock: see
+//! `accounting`.
 //!
 //! A check that returns a bool returns `true` if the evaluation can continue.
 
@@ -87,19 +88,22 @@ impl Evaluator<'_> {
         let (bytes, depth) = value.type_extent(timer.budget().limits().value_bytes());
         self.add_work(bytes / BYTES_PER_WORK_UNIT);
 
+        // Only the bytes by which the types exceed the value's own size are charged here.
         let uncharged = usize::try_from(bytes.saturating_sub(value.weight())).unwrap_or(usize::MAX);
         self.enforce(span, diags, |budget| budget.check_value(bytes, depth))
             && self.charge(uncharged, span, diags)
     }
 
-    /// Adds to the size of the block being decoded. Nested `dynamic` blocks multiply it.
+    /// Adds to the size of the block being decoded, and checks the total. Nested `dynamic` blocks can multiply that
+    /// size.
     pub(crate) fn grow_block(&self, bytes: u64, span: Span, diags: &mut Diags) -> bool {
         let total = self.block_bytes.get().saturating_add(bytes);
         self.block_bytes.set(total);
         self.enforce(span, diags, |budget| budget.check_value(total, 0))
     }
 
-    /// Charges for the diagnostics after the first `skip`. A loop or `count` can repeat an error millions of times.
+    /// Charges the memory of all but the first `skip` diagnostics. A loop or `count` can repeat an error millions of
+    /// times.
     pub(crate) fn charge_diagnostics(&self, skip: usize, span: Span, diags: &mut Diags) {
         if diags.len() > skip && !self.is_exhausted() {
             let bytes = diagnostic_bytes(diags, skip);
@@ -112,7 +116,8 @@ impl Evaluator<'_> {
         self.charge_diagnostics(0, span, diags);
 
         if let Some(limit) = self.progress.out_of_memory.take() {
-            // The error may have been repeated by enclosing expressions, or discarded by `try`.
+            // Report the limit exactly once. Enclosing expressions may have repeated its error, or `try` may have
+            // discarded it.
             let is_repeat = |kind: DiagKind| kind == DiagKind::MemoryLimit || Some(kind) == limit.kind();
             *diags = std::mem::take(diags)
                 .into_iter()
@@ -137,7 +142,7 @@ impl Evaluator<'_> {
         // Using up all steps makes every later step fail, which ends the evaluation.
         self.progress.steps.set(MAX_STEPS);
 
-        // The budget's error has the numbers and the name of the setting.
+        // Prefer the budget's error, which states the limit and names the setting that controls it.
         let budget_error = match (self.budget(), limit.subject) {
             (Some(budget), Some(span)) => budget.error_at(span),
             _ => None,
@@ -195,7 +200,7 @@ impl Evaluator<'_> {
         Value::dynamic()
     }
 
-    /// Whether an error is waiting for [`Evaluator::finish`].
+    /// Whether the evaluation has reached a limit or an uncatchable error, which [`Evaluator::finish`] will report.
     pub(crate) fn has_failed(&self) -> bool {
         self.is_exhausted() || !self.progress.uncatchable_errors.borrow().is_empty()
     }

@@ -78,8 +78,11 @@ pub fn evaluate_with(expr: &Expr, scope: &dyn Scope, locals: &[(Arc<str>, Value)
     }
 }
 
-/// Evaluates part of a condition. Unlike [`evaluate`], it continues after an invalid reference in any of the `related`
-/// expressions, and so reports the same follow-up errors as Terraform.
+/// Evaluates the condition or the error message of a custom condition, such as a `precondition`. Unlike [`evaluate`],
+/// it continues after an invalid reference, and so reports the same follow-up errors as Terraform.
+///
+/// `related` lists the expressions whose references are resolved together, and includes `expr`. An invalid reference in
+/// any of them affects the evaluation, but only the errors of `expr` are reported.
 pub(crate) fn evaluate_tolerantly(expr: &Expr, related: &[&Expr], scope: &dyn Scope) -> (Value, Diags) {
     let _timer = start_timer(scope.caps());
     let mut resolved = ResolvedReferences::new();
@@ -110,8 +113,8 @@ pub(crate) fn evaluate_tolerantly(expr: &Expr, related: &[&Expr], scope: &dyn Sc
     eval.run(expr, &Frame::EMPTY, diags)
 }
 
-/// Returns the value of a reference and the number of steps that it covers, or `None` if the scope's static check fails. The
-/// value is unknown after any other error.
+/// Returns the value of a reference, and the number of the traversal's steps that the reference covers. Returns `None`
+/// if the scope's static check fails. After any other error, the value is unknown.
 fn resolve_tolerantly(
     traversal: &Traversal,
     scope: &dyn Scope,

@@ -26,7 +26,9 @@ const SPLAT_ITEM: &str = "*";
 
 /// Supplies the values that depend on the module tree, such as variables, local values and module outputs.
 pub trait Resolver {
-    /// The value of `root.name` in `module`. The analysis then applies `steps`, so other parts of the value can be omitted.
+    /// The value of the reference `root.name` in `module`, such as `var.region`. `steps` are the attributes and indexes
+    /// that follow it. The analysis applies them to the result, so the result can omit the parts that they do not
+    /// select.
     fn resolve(
         &self,
         analysis: &mut Analysis<'_>,
@@ -64,7 +66,8 @@ impl<'a> Scope<'a> {
     /// Declares `each`, or the iterator of a `dynamic` block.
     pub(super) fn with_iterator(&self, name: &str, collection: &Values) -> Self {
         let mut keys = collection.keys();
-        // The keys of a list are its positions, which are not tracked. A resource's `for_each` cannot be a list.
+        // The keys of a list are its positions, which the analysis treats as unknown. This does not concern `each`,
+        // because only the `for_each` of a `dynamic` block can be a list.
         if name != "each" && collection.can_be_list() {
             keys = keys.or(Values::unknown());
         }
@@ -120,6 +123,8 @@ impl<'a> Analysis<'a> {
             self.uses.add_local_argument(text);
         }
 
+        // Commands, and strings that can name a path outside their starting directory (`can_leave`), are recorded
+        // together with the directories in which they can start.
         let is_command = kind == ArgumentKind::Command;
         let directories = Rc::new(directories.clone());
         for text in texts.into_iter().filter(|text| is_command || text.can_leave()) {
@@ -129,6 +134,7 @@ impl<'a> Analysis<'a> {
                 directories: directories.clone(),
             };
             if self.uses.arguments.insert(argument) {
+                // Count the new entry against the memory limit of the analysis.
                 self.context.grant(2 * size_of::<Argument>());
             }
         }
@@ -271,7 +277,8 @@ fn follow(values: Values, steps: &[Step]) -> Values {
     })
 }
 
-/// The operands of a chain of operators. This uses a loop, because the chain is as deep as it is long.
+/// The operands of a chain of operators. Each operator adds a level to the syntax tree, so recursion would exceed the
+/// depth limit on a long chain.
 fn operands(mut expr: &Expr) -> Vec<&Expr> {
     let mut operands = Vec::new();
     loop {

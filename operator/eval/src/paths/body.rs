@@ -25,7 +25,7 @@ pub fn visit_body(analysis: &mut Analysis<'_>, content: &Body, scope: &Scope<'_>
         values.push((name, value));
     }
 
-    // These are the argument names of `local-exec` and the `external` data source.
+    // `local-exec` and the `external` data source both have a `working_dir`. `program` is the command of `external`.
     let directories = values.iter().filter(|(name, _)| *name == "working_dir");
     let directories = directories
         .flat_map(|(_, values)| values.all_texts())
@@ -49,6 +49,7 @@ pub fn visit_body(analysis: &mut Analysis<'_>, content: &Body, scope: &Scope<'_>
     }
 }
 
+/// The nested blocks of a body and of its layers. See `arguments` for the meaning of *layers*.
 fn nested_blocks(content: &Body) -> Vec<&Block> {
     let layers = content.unread.iter().flat_map(|unread| unread.layers());
     content
@@ -109,7 +110,10 @@ fn json_properties(expr: &Expr) -> Vec<(&str, &Expr)> {
     }
 }
 
-/// The arguments of a body, in increasing precedence. In JSON, they include the nested blocks.
+/// The arguments of a body, in increasing precedence.
+///
+/// A JSON body stays undecoded in `unread`. Without a schema, its nested blocks look like arguments, so the result
+/// includes them. `unread` can instead have *layers*: a base body, followed by the bodies from override files.
 pub fn arguments(body: &Body) -> Vec<(&str, &Expr)> {
     let unread = body.unread.as_deref();
     let properties = unread.into_iter().flat_map(|unread| unread.properties());

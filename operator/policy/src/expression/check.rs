@@ -1,6 +1,6 @@
 //! Finds operations that always fail and comparisons that are never true, by inferring types from the built-in variables.
 //!
-//! It reports only what holds for every plan. Nothing is known about attribute values.
+//! It reports only mistakes that apply to every plan, so it assumes nothing about the values of resource attributes.
 
 mod literals;
 
@@ -26,11 +26,12 @@ const MAX_PATTERNS: usize = 8;
 #[derive(Default)]
 pub(crate) struct Report {
     pub(crate) warnings: BTreeSet<String>,
-    /// The literals that are compared with a resource type, a provider or a namespace, and the selected attributes.
+    /// The resource types, providers, namespaces and attributes that the expression names. A caller that knows the real
+    /// names can use them to find misspellings.
     pub(crate) names: BTreeSet<(NameKind, String)>,
 }
 
-/// Finds the probable mistakes and the names in an expression.
+/// Finds the probable mistakes in an expression, and collects the names that it uses.
 ///
 /// The expression must have passed `instrument`, which bounds its depth and rejects unknown variables.
 pub(super) fn check(tree: &IdedExpr, variables: &[Variable]) -> Report {
@@ -185,8 +186,9 @@ impl Checker<'_> {
             }
             (operators::CONDITIONAL, [condition, first, second]) => {
                 self.require(condition, &Type::Bool, "a condition");
-                // The parser expands `filter` to a loop whose step is `condition ? accumulator + [item] : accumulator`. The
-                // last branch adds nothing, so the first one has the type of the result.
+                // The parser expands `filter` to a loop whose step is `condition ? accumulator + [item] : accumulator`.
+                // The *accumulator* is the list built so far. The second branch adds nothing to that list, so the first
+                // branch alone determines the type of the result.
                 if call.args.last().is_some_and(is_accumulator) {
                     first.ty.clone()
                 } else {
@@ -198,7 +200,7 @@ impl Checker<'_> {
                 self.index(container, key);
                 Type::Any
             }
-            // This is a step of `map`, `filter` or `exists_one`.
+            // An addition to the accumulator is the step of a `map`, `filter` or `exists_one` loop.
             (operators::ADD, [_, item]) if call.args.first().is_some_and(is_accumulator) => item.ty.clone(),
             (
                 operators::ADD
@@ -282,7 +284,7 @@ impl Checker<'_> {
         let step = self.infer(&comprehension.loop_step);
         self.locals.pop();
 
-        // `map` and `filter` start with an empty list.
+        // `map` and `filter` start with an empty list, and return a list. The other macros return a bool.
         match comprehension.accu_init.expr {
             Expr::List(_) => step,
             _ => Type::Bool,

@@ -51,7 +51,7 @@ fn document(
     result.map_err(|failure| (*failure.0, decoder.reader.offset()))
 }
 
-/// Decodes the type that accompanies a dynamic value. It is JSON text in both formats.
+/// Decodes the type that accompanies a dynamic value. The MessagePack format also stores that type as JSON text.
 pub(crate) fn wrapper_type(text: &[u8], budget: &mut DecodeBudget) -> Decoded<Type> {
     budget.encoded_type(text)?;
     let ty = type_from_text(text).map_err(|error| error.message)?;

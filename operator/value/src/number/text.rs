@@ -46,7 +46,8 @@ pub(super) fn general(number: &Number, count: usize) -> String {
     }
 }
 
-/// Formats `±0.digits · 10^point` without an exponent. The padding can exceed the maximum width of `format!`.
+/// Formats `±0.digits · 10^point` without an exponent. The zeros are repeated explicitly, because their number can
+/// exceed the maximum width of `format!`.
 fn positional(negative: bool, digits: &str, point: i64) -> String {
     let split = point.clamp(0, digits.len() as i64);
     let (whole, fraction) = digits.split_at(split as usize);
@@ -90,7 +91,8 @@ fn signed(count: usize) -> i64 {
 
 /// The numerator and denominator of `2^twos / 10^tens`.
 fn ratio(twos: i64, tens: i64) -> [UBig; 2] {
-    // Negative exponents count as zero, because those factors belong to the other part.
+    // `10^n` is `5^n · 2^n`. A factor with a negative exponent is left out, because it belongs on the other side of the
+    // fraction.
     let product = |fives: i64, twos: i64| UBig::from(5u8).pow(fives.max(0) as usize) << twos.max(0) as usize;
     [product(-tens, twos - tens), product(tens, tens - twos)]
 }
@@ -107,7 +109,8 @@ fn decimal_point(float: &Float) -> i64 {
     estimate + i64::from(&float.mantissa * scale >= unit)
 }
 
-/// A fraction's integer part, and the numerators of its distances from the integers on either side.
+/// A fraction's position between two integers. `below` is its distance from `floor`, and `above` its distance from
+/// `floor + 1`. Both distances are multiplied by the fraction's denominator.
 struct Neighbors {
     floor: UBig,
     below: UBig,
@@ -147,8 +150,9 @@ fn nearest_multiple(float: &Float, place: i64) -> (UBig, i64) {
 /// equal decimal with trailing zeros.
 ///
 /// The search tries the multiples of one power of ten after another, in descending order. It starts at the first power
-/// that is wider than the interval. At most one of its multiples is inside, so a shorter decimal can only be that
-/// multiple without its trailing zeros. Two places lower there is always a match.
+/// that is wider than the interval, so at most one multiple of that power is inside the interval. Larger powers need no
+/// search, because their multiples are also multiples of that power. The search always finds a match at most two places
+/// lower.
 fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
     // `halves` is the number in halves of its last binary place, so the interval extends by one in each direction. Scaled to
     // the current decimal place, that distance is `tolerance / unit`.
@@ -177,7 +181,8 @@ fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
                 };
                 return (multiple, place);
             }
-            // Terraform never rounds up if a shorter candidate is the excluded end of the interval.
+            // If the candidate above is exactly the excluded end of the interval, Terraform rounds all longer
+            // candidates down.
             truncate |= neighbors.above == tolerance;
         }
         tolerance *= 10u8;

@@ -1,7 +1,8 @@
 //! Keeps one entry for each Workspace that a pull request could affect, and decides which previews start and stop.
 //!
 //! An *entry* is the preview of one pull request for one Workspace. A *listing* names the Workspaces that need an
-//! entry, with their current inputs. A *tracker* knows which previews and checks of a pull request are in progress.
+//! entry, with their current inputs. An entry is *outdated* if it was created for other commits or inputs. A *tracker*
+//! knows which previews and checks of a pull request are in progress. In this file, `request` is a pull request.
 //! [`super::decide`] calls these functions in every step of the Repository's task.
 
 use std::collections::BTreeMap;
@@ -61,6 +62,7 @@ pub(super) fn update_entries(
             .map_or(DecidedPlans::Unknown, DecidedPlans::Known);
         tracker.reset_outdated(listing, &mut entries, decided);
 
+        // If an entry changes, the Plan and Run objects that it referred to may have become obsolete.
         let has_records = |entry: &WorkspacePreview| entry.run.is_some() || entry::has_any_plan(entry);
         request.needs_pruning |= entries != *before && before.iter().any(has_records);
         request.status.workspaces = entries;

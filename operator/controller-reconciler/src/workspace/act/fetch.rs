@@ -1,7 +1,7 @@
-//! Reports changed inputs and starting fetches to a Workspace's [`Lookups`](crate::workspace::lookups::Lookups).
+//! Notifies a Workspace's [`Lookups`](crate::workspace::lookups::Lookups) when its inputs change or a fetch starts.
 //!
-//! A *lookup* asks a Git server or a registry which revision a reference names. From these reports, `Lookups` derives
-//! whether a fetch may reuse the lookup of another Workspace.
+//! A *lookup* asks a Git server or a registry which revision a reference names. From these notifications, `Lookups`
+//! derives whether a fetch may reuse the lookup of another Workspace.
 
 use ashlar_clock::Instant;
 use serde_json::json;
@@ -31,17 +31,18 @@ pub(crate) fn note_inputs(context: &Context, observed: &Observed) {
     });
 }
 
-/// Notes that a fetch starts, and returns the time after which a lookup must have begun for the fetch to reuse it.
+/// Notes that a fetch starts, and returns a time. The fetch may reuse only a lookup that began after that time.
 ///
-/// That time is in the past only for a poll or a push. Returns `None` for the fetch that checks the source before an
-/// apply, which makes its own lookup once it leaves the queue.
+/// The time is in the past only if a poll or a push caused the fetch, because those concern many Workspaces together.
+/// Returns `None` for a *recheck*, the fetch that looks for a reverted commit before an apply. A recheck makes its own
+/// lookup once it leaves the queue.
 pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Instant> {
     let source = resolved(observed)?;
     let state = observed.observation.source.as_ref()?;
 
     context.memos.with(&observed.reference.uid, |memo| {
-        // Only a routine fetch may share a lookup. A reconcile request, the retry after an error and the check for a
-        // revert before an apply each need a new answer, which `Lookups::start` gives them if `interval` is `None`.
+        // Only a routine fetch may share a lookup. A reconcile request, the retry after an error and a recheck each
+        // need a new answer. Passing no `interval` makes `Lookups::start` require one.
         let is_routine = !state.requested
             && state.error.is_none()
             && matches!(memo.recheck, Recheck::NotNeeded | Recheck::Due);

@@ -1,6 +1,8 @@
-//! Keeps a copy of the keys that an encrypted state uses, so that removing one too early loses nothing.
+//! Keeps a copy of the keys that an encrypted state uses. If a user removes a key from its Secret while the state still
+//! needs it, the state remains readable.
 //!
-//! The copy is encrypted like a plan. It belongs to the state, and outlives a Workspace that retains it.
+//! The copy is encrypted like a plan. It belongs to the state: if a deleted Workspace retains its state, the copy
+//! remains too.
 
 use ashlar_controller_model::reporting::message::format_errors;
 use ashlar_store::kube::{KeyCopy, owner_of};
@@ -20,7 +22,8 @@ pub(crate) async fn update(context: &Context, observed: &Observed) {
         return;
     };
 
-    // Nothing can be created in a terminating namespace, and a finalized state may be gone.
+    // Nothing can be created in a terminating namespace, and `awaits_move` means that the state is still in one. A
+    // deleted Workspace needs no copy if its state is already gone, which an empty lineage shows.
     let is_leaving = observation.is_namespace_terminating
         || observation.state.awaits_move
         || (observation.deleting && observation.state.lineage.is_empty());
@@ -29,8 +32,9 @@ pub(crate) async fn update(context: &Context, observed: &Observed) {
     }
 
     let needs_reencryption = observation.state.needs_reencryption;
-    // The copy has the keys of the spec. Until the state is encrypted again, it also retains its earlier keys, which
-    // the state may still need. A state that is unencrypted and stays so needs no copy.
+    // The copy gets the `current` keys, from the Secret that the spec names. Until the state is encrypted again, it may
+    // still need an earlier key, so the keys of the existing copy are retained too. A state that is unencrypted and
+    // stays so needs no copy.
     let wanted = match copy {
         Some(copy) if needs_reencryption => Some(current.clone().with_retired(copy)),
         _ if needs_reencryption || current.active.is_some() => Some(current.clone()),

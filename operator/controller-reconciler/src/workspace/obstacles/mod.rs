@@ -1,7 +1,8 @@
 //! Lists everything that keeps a Workspace from planning, applying or being deleted. Pure.
 //!
-//! An *obstacle* denies, needs approval or delays, and has a remedy. The decision, the conditions, the
-//! events, `status.delays` and `status.obstacles` all come from this one list, which front ends only render.
+//! An *obstacle* denies a step, requires approval for it, or delays it. Its *remedy* says how to remove it. The
+//! decision, the conditions, the events, `status.delays` and `status.obstacles` all come from this one list, which
+//! front ends only render.
 //!
 //! To add a rule, write a module in `rules`, and add it to the table there and to `docs/why-a-plan-waits.md`.
 //! A mistake that blocks nothing belongs in `observe::warnings` instead.
@@ -27,7 +28,7 @@ const MAX_DELAYS: usize = 8;
 
 /// The obstacles that remain after the approvals are counted.
 pub(crate) struct Assessment {
-    /// In the order of the table. The first one that stops the next step is reported in `Ready`.
+    /// In the order of `rules::TABLE`. The first one that stops the next step is reported in `Ready`.
     pub(crate) obstacles: Vec<Obstacle>,
     pub(crate) approvals: Approvals,
 }
@@ -42,8 +43,9 @@ pub(crate) fn assess(observed: &Observation) -> Assessment {
 impl Assessment {
     /// The first obstacle to the pending plan itself.
     ///
-    /// Uncertain changes come last, because they only add a warning to a plan that needs approval anyway. A
-    /// pending check is left out, because it says nothing about the plan yet.
+    /// *Uncertain changes* are those whose outcome is unknown after an interrupted apply. Their obstacle comes last,
+    /// because it only adds a warning if the plan needs approval anyway. A pending check is left out, because it says
+    /// nothing about the plan yet.
     pub(crate) fn at_gate(&self) -> Option<&Obstacle> {
         let at_gate = self
             .obstacles
@@ -52,8 +54,8 @@ impl Assessment {
         at_gate.min_by_key(|obstacle| obstacle.reason == Reason::UncertainChanges)
     }
 
-    /// The pending plan, if a user may be reviewing it or have decided on it. A periodic check then tries to
-    /// retain its digest.
+    /// The pending plan, if a user may be reviewing it or may have decided on it. If a drift check then produces an
+    /// equivalent plan, it discards the new one, so that the digest under review stays valid.
     pub(crate) fn reviewed_plan<'a>(&self, observed: &'a Observation) -> Option<&'a ObservedPlan> {
         if observed.mode == Mode::PlanOnly {
             return None;
@@ -62,8 +64,8 @@ impl Assessment {
         let is_reviewed = match self.at_gate().map(|obstacle| obstacle.reason) {
             Some(Reason::PolicyDenied | Reason::PolicyInconclusive | Reason::UncertainChanges) => false,
             Some(_) => true,
-            // A plan with checks also retains its digest. If every drift check gave the plan a new digest, a PlanPolicy
-            // check that takes longer than the interval would never finish.
+            // A plan with PlanPolicy checks is retained too, because a new digest restarts them. Otherwise a check that
+            // takes longer than the interval between drift checks would never finish.
             None => self.approvals.method.is_reviewed() || !observed.findings.checks.is_empty(),
         };
         if is_reviewed {
@@ -73,7 +75,7 @@ impl Assessment {
         }
     }
 
-    /// What would delay an apply that was approved now.
+    /// The messages of the obstacles that would delay the apply if the plan were approved now.
     pub(crate) fn delays(&self, observed: &Observation) -> Vec<String> {
         if observed.mode == Mode::PlanOnly {
             return Vec::new();
@@ -92,7 +94,7 @@ impl Assessment {
             .collect()
     }
 
-    /// The obstacles that concern a user now, starting with `first`.
+    /// The obstacles that concern a user now. The list starts with `first`, the obstacle that stops the next step.
     pub(crate) fn to_status(
         &self,
         observed: &Observation,
@@ -107,8 +109,9 @@ impl Assessment {
             Stops::Gate => has_plan && can_apply,
             Stops::Apply => has_work && can_apply,
             Stops::Change => has_work,
-            // A held lock is listed only as the first obstacle. Only a run finds the lock, and that knowledge expires
-            // between the attempts of a background run.
+            // A held lock is listed only if it is `first`. The reconciler learns of the lock from a run that failed to
+            // take it, and the obstacle expires a few seconds later. It would therefore appear and disappear while a
+            // background run is retried.
             Stops::Locking { .. } => false,
             _ => true,
         });

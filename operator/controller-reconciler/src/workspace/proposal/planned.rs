@@ -1,7 +1,7 @@
-//! Replaces the current outputs of dependencies with those that their previews plan. Pure.
+//! Replaces the current outputs of dependencies with the *planned* outputs from their previews. Pure.
 //!
-//! Only a proposal can use this module, and it builds only previews. A planned output therefore never reaches
-//! a stored plan.
+//! Only the parent module, `proposal`, can use this module, and it requests only previews. A planned output therefore
+//! never reaches a stored plan.
 
 use std::collections::BTreeMap;
 
@@ -53,8 +53,10 @@ impl OutputChanges {
         Ok(changes)
     }
 
-    /// Replaces the current outputs in `objects` with the planned ones. It changes only the outputs of states that were
-    /// readable, so that planned outputs need the same permission as current ones.
+    /// Replaces the current outputs in `objects` with the planned ones.
+    ///
+    /// A dependency whose state could not be read is skipped. Reading its planned outputs therefore needs the same
+    /// permission as reading its current ones.
     pub(super) fn apply(&self, spec: &WorkspaceSpec, objects: &mut ReferencedObjects) {
         for reference in spec.output_refs() {
             let key = key_of(reference, objects);
@@ -75,7 +77,8 @@ impl OutputChanges {
                 sensitive,
                 withheld,
             } = planned.clone();
-            // The current secrets remain, because the diff also shows the values before the change.
+            // `withheld` lists the secrets in outputs that are not declared sensitive. The secrets of the current value
+            // stay in the list, because the diff also shows the values before the change.
             objects.withheld.extend(withheld);
             if value.is_null() {
                 outputs.remove(&*reference.output);

@@ -1,9 +1,11 @@
-//! Finds out whether a named branch is the repository's default branch, so that Workspaces which spell one branch
-//! differently are still applied in order.
+//! Finds out whether two Workspaces follow the same branch, if one names the branch and the other uses the default.
 //!
-//! For example, one Workspace has `branch: main`, and its dependency has no `ref`. The server normally reports the name of
-//! the default branch. If it does not, two branches count as the same for as long as they are at the same commit. Every
-//! fetch compares them again, because a repository can change its default branch.
+//! For example, one Workspace has `branch: main`, and its dependency has no `ref`. If `main` is the default branch, the
+//! two must be applied in order, just as if both had named it.
+//!
+//! The server normally reports the name of the default branch. If it does not, two branches count as the same for as
+//! long as they are at the same commit. Every fetch compares them again, because a repository can change its default
+//! branch.
 
 use ashlar_controller_model::sources::{
     branch::{Branch, ComparedBranches},
@@ -15,7 +17,8 @@ use super::{download::git_location, error::FetchError, shared::SharedFetcher};
 
 type Lookup<T> = Result<T, ashlar_sources::FetchError>;
 
-/// Compares the source's branch, which was at `revision` before this call, with each of its possible aliases.
+/// Compares the source's branch with each *possible alias*: a dependency's branch that may be the same one under
+/// another name. `revision` is the commit at which the source's branch was before this call.
 pub(super) async fn compare(
     fetcher: &SharedFetcher,
     request: &FetchRequest,

@@ -1,18 +1,19 @@
 //! Decides, without I/O, whether a queue has room for another run.
 //!
-//! Periodic checks mostly wait for a cloud API, so they get additional slots while CPU and memory are free.
+//! A *slot* is the permission to execute one run. All runs can use the *regular* slots. A *check* here is a periodic
+//! drift check. Checks mostly wait for a cloud API, so they get *additional* slots while CPU and memory are free.
 //!
-//! A *slot* is the permission to execute one run. `FairQueue` asks [`Slots`] before each admission. While checks are
-//! waiting, it also passes a *measurement* of the free CPU and memory to [`Slots::adapt`] several times a second. If no
-//! slot is free, a run may still *borrow* one from the [`Reserve`].
+//! `FairQueue` asks [`Slots`] before each admission. While checks are waiting, it also passes a *measurement* of the
+//! free CPU and memory to [`Slots::adapt`] several times a second. If no slot is free, a run may still *borrow* one
+//! from the [`Reserve`], which lets a namespace start a run while the runs of other namespaces hang.
 
 use std::collections::BTreeMap;
 
 use super::reserve::Reserve;
 
-/// Checks borrow from the reserve only after this many measurements without a free slot. No user waits for checks. In a
-/// queue that is moving, borrowing would take a busy CPU from other runs, and split the batches of checks that share
-/// providers.
+/// Checks borrow from the reserve only after this many measurements without a free slot. They can wait, because no user
+/// waits for them. Borrowing while the queue still moves would take a busy CPU from other runs. It would also split the
+/// batches of checks that share providers.
 pub(super) const STALL_MEASUREMENTS: usize = 25;
 /// The number of additional slots that one measurement can open. A new run needs time to show its cost.
 const GROWTH: usize = 2;
@@ -40,8 +41,10 @@ pub(super) struct Slots {
     is_cpu_busy: bool,
     normal_runs: usize,
     checks: usize,
-    /// The number of measurements during which checks have waited, since a check last found a free slot. While checks are
-    /// throttled, the start or end of any check also resets it. Otherwise each borrower would be followed by another.
+    /// The number of measurements since a check last found a free slot. At `STALL_MEASUREMENTS`, checks may borrow.
+    ///
+    /// While checks are throttled (see `is_throttled`), the start or end of any check also resets the count. Otherwise
+    /// it would stay above the threshold, and another check would borrow as soon as one had ended.
     stalled_for: usize,
 }
 
@@ -68,8 +71,8 @@ impl Slots {
         self.is_cpu_busy && self.normal_runs > 0
     }
 
-    /// The number of regular slots in use. Checks count against the additional slots first, so that the plan of an edit
-    /// does not wait for them.
+    /// The number of regular slots in use. Checks count against the additional slots first, so that a normal run, such
+    /// as the plan after an edit, does not wait for checks.
     fn used_regular(&self) -> usize {
         self.normal_runs + self.checks.saturating_sub(self.max_extra)
     }
@@ -84,7 +87,8 @@ impl Slots {
             return None;
         }
 
-        // When a normal run asks, checks count toward a namespace's share only if some of them occupy regular slots.
+        // `held` is the number of runs of each namespace. For a normal run, it includes checks only if there are so
+        // many that they occupy regular slots.
         let checks_compete = priority == Priority::Check || self.checks > self.max_extra;
         let mut held = BTreeMap::new();
         for (kind, namespace, count) in runs {

@@ -9,13 +9,14 @@ use sha2::{Digest, Sha256};
 
 use crate::run::{context::session::RunSession, transfer::ledger::Version};
 
-/// The result of a state edit. A stored format.
+/// The result of a state edit. It is stored between the plan and the apply, so later releases must be able to read it.
 #[derive(Serialize, Deserialize)]
 pub(in crate::run) struct StoredEdit {
-    /// The new state file. The apply assigns its serial, and its lineage if that is empty.
+    /// The new state file. The apply assigns the serial. If the lineage is empty, the apply assigns that too.
     #[serde(with = "serde_bytes")]
     pub(in crate::run) state: Vec<u8>,
-    /// The addresses of the uncertain changes that the Operation resolves.
+    /// The addresses of the *uncertain* changes that the Operation resolves. The outcome of such a change is unknown
+    /// after an interrupted apply.
     pub(in crate::run) resolves: Vec<String>,
     /// The external state that a `Cutover` or `Recover` copies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -23,8 +24,10 @@ pub(in crate::run) struct StoredEdit {
 }
 
 impl StoredEdit {
-    /// The digest of the edit. It covers the Operation, the state before and after it, and the last apply, so that an
-    /// approval is valid only once.
+    /// The digest of the edit. It covers the Operation, and the state before and after the edit.
+    ///
+    /// It also covers the digest of the last apply that started. Starting this edit therefore changes the digest of any
+    /// later plan for it, so an approval is valid only once.
     pub(in crate::run) fn digest(
         &self,
         session: &RunSession,

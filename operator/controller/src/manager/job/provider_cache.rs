@@ -8,8 +8,8 @@ use k8s_openapi::api::core::v1::Secret;
 
 use crate::manager::{args::ProviderArgs, installer::credential_files, provider_cache::CacheClient};
 
-/// Makes the Job request schemas and providers from the operator's cache. Does nothing if the Job's
-/// Secret has no ticket for it.
+/// Makes the Job request schemas and providers from the operator's cache. Does nothing if the Job's Secret has no
+/// *ticket*, which holds the cache's address and the credentials for it.
 pub(super) fn connect(settings: &mut Settings, args: &ProviderArgs, secret: &Secret) {
     let Some(ticket) = job::decode(secret, key::PROVIDER_CACHE) else {
         return;
@@ -26,8 +26,8 @@ pub(super) fn connect(settings: &mut Settings, args: &ProviderArgs, secret: &Sec
     }
 }
 
-/// Whether the image or the Pod template supplies settings that did not come from the operator. With those, a registry
-/// could give the Job other answers than it gives the operator.
+/// Whether the Job has registry credentials or installation methods from its image or Pod template, and not from the
+/// operator. Such a Job could get different packages than the operator does, so it must not use the cached packages.
 fn has_own_settings(args: &ProviderArgs, secret: &Secret) -> bool {
     let files =
         credential_files().filter_map(|name| fs::read(args.provider_secret_dir.as_ref()?.join(name)).ok());

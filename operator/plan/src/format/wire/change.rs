@@ -54,6 +54,7 @@ pub(super) struct OutputWire {
     action: u8,
     before: ValueWire,
     after: ValueWire,
+    /// Whether the output is sensitive before and after the change.
     sensitive: (bool, bool),
 }
 
@@ -63,8 +64,9 @@ pub(super) struct InvocationWire {
     trigger: Option<TriggerWire>,
     provider: String,
     config: ValueWire,
-    /// A caller that `trigger` cannot describe. At most one of the two is set. Earlier releases reject a plan that has
-    /// this extra element, so it is omitted otherwise.
+    /// The *caller* is the resource instance and the event that cause the invocation. It is stored in `trigger` if
+    /// possible, and otherwise here. Earlier releases reject a plan that has this extra element, so `None` is not
+    /// written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     caller: Option<CallerWire>,
 }
@@ -80,6 +82,7 @@ struct TriggerWire {
     event: u8,
 }
 
+/// Any caller, including those that `TriggerWire` cannot describe.
 #[derive(Serialize, Deserialize)]
 struct CallerWire {
     resource: String,
@@ -183,12 +186,12 @@ pub(super) fn decode_deferred((reason, wire): &(u8, ChangeWire)) -> Result<Defer
     })
 }
 
-/// Decodes changes so that they share the parts that they repeat.
+/// Decodes changes. Their repeated dependencies, providers and types are parsed once, and share memory.
 #[derive(Default)]
 pub(super) struct ChangeDecoder {
     dependencies: DependencyCache,
     providers: HashMap<String, ProviderConfig, RandomState>,
-    /// Recent types, by their text. Values take their attribute names from them.
+    /// Recently decoded types, by their JSON. Values of one type share its attribute names instead of copying them.
     types: HashMap<Vec<u8>, Type, RandomState>,
 }
 

@@ -87,7 +87,9 @@ struct PlanWire<'a, C> {
     targets: Vec<String>,
     excludes: Vec<String>,
     generated: Vec<(String, String)>,
+    /// The names of the ephemeral variables that must be supplied again for the apply.
     given_again: Vec<String>,
+    /// The variable values as they were supplied, for display only.
     #[serde(default)]
     given: Vec<(String, ValueWire)>,
     #[serde(default)]
@@ -105,6 +107,7 @@ struct CheckWire {
     address: String,
     status: u8,
     problems: Vec<String>,
+    /// Whether no instance of the declaration was checked, for example because it has `count = 0`.
     vacant: bool,
 }
 
@@ -179,8 +182,8 @@ pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
 
 /// Returns the result of encoding and decoding a plan, without ever holding its stored form.
 ///
-/// The stored form omits details of values, such as the precision of numbers. An apply must not depend on whether its
-/// plan was saved.
+/// The stored form omits details of values, such as the precision of numbers. An apply must behave the same whether or
+/// not its plan was saved, so a plan that was not saved must lose these details too.
 pub fn round_trip(mut plan: Plan, terraform_version: &str) -> Result<Plan, Diags> {
     // Encoding does not alter objects or steps, so they are taken over as they are. It is only necessary to check that
     // the refreshed objects can be encoded.

@@ -1,4 +1,7 @@
 //! `modules.json` in the modules directory: Terraform's record of the modules that `terraform init` installed.
+//!
+//! In this file, `installed` is that directory. `call` is the key of a module call, such as `network.subnets` for
+//! `module.network.module.subnets`.
 
 use std::{fs, io, path::Path};
 
@@ -49,7 +52,8 @@ pub(super) fn find(installed: &Path, call: &str, request: &ModuleRequest<'_>) ->
     })
 }
 
-/// Removes a call and its descendants after their files were replaced, so that Terraform asks for `terraform init`.
+/// Removes the records of a call and its descendants, after Ashlar has replaced their files. Terraform then asks for
+/// `terraform init` instead of trusting the outdated records.
 pub(super) fn remove_call(installed: &Path, call: &str) -> io::Result<()> {
     let Some(mut manifest) = read(installed) else {
         return Ok(());

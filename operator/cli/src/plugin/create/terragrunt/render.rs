@@ -1,6 +1,9 @@
-//! Runs `terragrunt render`. Its messages can quote any value, so only the location of an error is repeated.
+//! Runs `terragrunt render` for a *unit*, which is a directory with a Terragrunt configuration.
 //!
-//! Terragrunt gets a stand-in for Terraform, so it reads no state, and it downloads into a temporary directory.
+//! Terragrunt runs a stand-in script instead of Terraform, so it reads no state. For the outputs of dependencies, the
+//! script prints the *placeholders* that `trace` has collected. Downloads go to a temporary directory.
+//!
+//! Terragrunt's messages can quote secrets, so an error of this module repeats only the file and line from them.
 
 use std::{
     fs,
@@ -22,7 +25,7 @@ use crate::plugin::create::checkout::Checkout;
 
 /// How long `terragrunt render` may take. This leaves time to download the modules of dependencies.
 const TIME_LIMIT: Duration = Duration::from_secs(300);
-/// How long Terragrunt has to exit after each signal. It waits 15 seconds before it forwards one to its commands.
+/// How long Terragrunt has to exit after each signal. It waits 15 seconds before it forwards a signal to its commands.
 const GRACE_PERIOD: Duration = Duration::from_secs(20);
 
 /// The script that Terragrunt runs instead of Terraform. For `output`, it prints the placeholders in the file next to it.
@@ -49,7 +52,7 @@ pub(super) fn render(unit: &Checkout, trace: &Trace) -> anyhow::Result<Json> {
 
     let mut output = run(unit, &program)?;
     if !output.status.success() && !trace.placeholders.is_empty() {
-        // A placeholder may have the wrong type. Without outputs, Terragrunt uses `mock_outputs`.
+        // A placeholder may have the wrong type. Try again without outputs, so that Terragrunt uses `mock_outputs`.
         fs::remove_file(&outputs)?;
         output = run(unit, &program)?;
     }
@@ -124,7 +127,7 @@ pub(super) fn configuration(stdout: &str) -> Option<Json> {
     rendered["terraform_binary"].is_string().then_some(rendered)
 }
 
-/// The first location in Terragrunt's messages that is in a tracked file, as ` at FILE:LINE`.
+/// The first location in Terragrunt's messages that is in a file tracked by Git, as ` at FILE:LINE`.
 fn error_location(unit: &Checkout, stderr: &str) -> Option<String> {
     let pattern = Regex::new(r"(?m) on (.+) line ([0-9]{1,5})[,:]").ok()?;
     pattern.captures_iter(stderr).find_map(|found| {

@@ -1,7 +1,7 @@
 //! A run that failed is not repeated with the same inputs until its retry is due.
 //!
-//! A run that a user has cancelled counts as failed too. The cancellation also leaves a hold on its changes, which a
-//! reconcile request ends; see `observe::holds`.
+//! A run that a user has cancelled counts as failed too. The cancellation also leaves a *hold*, which makes the
+//! cancelled changes need approval in later plans. A reconcile request ends that hold; see `observe::holds`.
 
 use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
 use ashlar_controller_model::run::result::is_permanent;
@@ -15,7 +15,9 @@ const ENDS_HOLD: &str = "kubectl ashlar reconcile plans sooner, but it ends the 
                          and leaves them to the approval policy.";
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    // The input digest of the next run. A run that encrypts or settles has none. A reconcile request skips the backoff.
+    // `inputs` is the input digest of the next run. Encrypting the state again and recording that uncertain changes are
+    // resolved (`Settle`) need no plan, so they have no digest. A reconcile request skips the backoff of `Converge`,
+    // which is the ordinary work of planning and applying.
     let inputs = match (observed.task(), observed.task_inputs()) {
         (Task::Reencrypt | Task::Settle(_), _) => None,
         (Task::Converge(_), _) if observed.requested => return Vec::new(),
@@ -51,7 +53,8 @@ fn describe(observed: &Observation, failure: &Failure) -> Obstacle {
         )
     };
 
-    // A request for a plan would end the hold of a cancellation, so it is explained instead of offered.
+    // After a cancellation, the `reconcile` command would end the hold, so the remedy warns about it instead of
+    // offering it. Otherwise it is offered only for the `Converge` task, the only one whose backoff it skips.
     let mut remedy = advice.to_owned();
     let mut commands = Vec::new();
     if is_cancelled || observed.has_cancelled_hold {

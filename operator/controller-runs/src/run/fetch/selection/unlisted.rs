@@ -1,10 +1,10 @@
-//! Leaves the variable and backend files of other environments out of a bundle, so that editing them changes no digest. Pure.
+//! Removes the variable and backend files of other environments from the *bundle*, the files that a run receives. Pure.
+//!
+//! Editing such a file then changes no digest. For example, if `spec.variableFiles` lists `prod.tfvars`, an edit to
+//! `staging.tfvars` causes no new plan.
 //!
 //! A file stays if the configuration may read it. If a function reads an omitted file nevertheless, the run fails.
-//!
-//! For example, if `spec.variableFiles` lists `prod.tfvars`, an edit to `staging.tfvars` should not cause a new plan.
-//! `load` calls [`unused`] and [`omit`] after it has collected the *bundle*, which is the set of files that a run
-//! receives.
+//! `load` calls [`unused`] and [`omit`] after it has collected the bundle.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,8 @@ use ashlar_runner::{Omission, SourceView};
 
 use super::words::{resolve, words};
 
-/// The files that `listed` excludes and that the configuration does not use.
+/// The files that the configuration does not use, and that belong to another environment because the spec lists only
+/// other files of their kind. The result is empty if it is uncertain which files are used.
 pub(in crate::run::fetch) fn unused(bundle: &Bundle, listed: &ListedFiles, uses: &Uses) -> BTreeSet<String> {
     let root = &*bundle.root;
     let mut excluded = bundle
@@ -55,8 +56,8 @@ fn used_paths(root: &str, uses: &Uses) -> SourceView {
     view
 }
 
-/// Whether a command, or a script that it names, mentions `.tfvars` or `.tfbackend`. A program can compute the rest of a
-/// path, so it may then read any of those files.
+/// Whether a command, or a script that it names, mentions `.tfvars` or `.tfbackend`. Such a command can compute the
+/// rest of the path, so it may read any file with these extensions.
 fn has_reading_command(bundle: &Bundle, uses: &Uses) -> bool {
     let file_name = |path: &str| path.rsplit('/').next().unwrap_or_default().to_owned();
     let mut names = BTreeSet::new();
@@ -78,7 +79,7 @@ fn has_extension(text: &str) -> bool {
     text.contains(".tfvars") || text.contains(".tfbackend")
 }
 
-/// Removes `paths` from a bundle, and records that its source has them.
+/// Removes `paths` from a bundle, and records in it that these files exist in the source but were omitted.
 pub(in crate::run::fetch) fn omit(bundle: &mut Bundle, mut view: SourceView, paths: &BTreeSet<String>) {
     if paths.is_empty() {
         return;

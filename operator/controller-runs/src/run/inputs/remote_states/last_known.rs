@@ -1,4 +1,6 @@
 //! The outputs that a Workspace's `terraform_remote_state` data sources last read from the `kubernetes` backend. Pure.
+//!
+//! A destroy falls back on these values if an output is gone, for example because the other state was destroyed first.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -13,7 +15,8 @@ type Outputs = BTreeMap<Arc<str>, Value>;
 pub(super) struct LastKnown(BTreeMap<StateName, Outputs>);
 
 impl LastKnown {
-    /// Adds the data sources in a state of `namespace`. They take precedence over those that were added earlier.
+    /// Adds the outputs that the data sources in `state` have stored. They replace outputs of the same name that were
+    /// added earlier. `namespace` is the default for a data source that names no namespace.
     pub(super) fn add(&mut self, state: &State, namespace: &str) {
         for (address, _, object) in state.objects() {
             let resource = &address.resource.resource;
