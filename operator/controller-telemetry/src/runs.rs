@@ -22,7 +22,8 @@ use crate::operation::ACTIONS;
 /// The name and the value of a label.
 pub(crate) type Label = (&'static str, &'static str);
 
-/// Every pair of the labels `decision` and `path` of `ashlar_approval`.
+/// Every combination of the labels `decision` and `path` of `ashlar_approval`. `path` names the mechanism that made the
+/// decision.
 const APPROVALS: [(&str, &str); 7] = [
     ("approved", "PlanApproval"),
     ("approved", "ApprovedPlan"),

@@ -87,7 +87,8 @@ fn storable(value: &Value) -> Result<Value, Diags> {
         .map_err(|_| encode_error("The unknown values in the object could not be replaced with null."))
 }
 
-/// Encodes a known, non-null identity. Without one, the state still records a non-zero version of the identity schema.
+/// Encodes an identity if it is known and not null. Otherwise the result has only the version of the identity schema,
+/// or is `None` if that version is zero.
 fn encode_identity(value: Option<&Value>, schema: &Schema) -> Result<Option<Identity>, Diags> {
     let usable = value.filter(|value| !value.is_null() && value.is_wholly_known());
     let (version, json) = match (&schema.identity, usable) {

@@ -26,7 +26,8 @@ pub(crate) enum StartMode {
 /// An unclosed construct. The innermost one selects the rules for the next token.
 #[derive(Clone, Copy)]
 enum Scope<'t> {
-    /// Code. The kind is that of a `}` in this scope: the end of a block or object, or the end of a template sequence.
+    /// Code. Holds the token kind for a `}` in this scope, which ends either a block or object, or a template sequence
+    /// such as `${...}`.
     Code(Kind),
     Quoted,
     /// A heredoc with its delimiter, or a whole-input template.
@@ -220,7 +221,7 @@ fn heredoc(before: &str, text: &str, delimiter: &str) -> Lexeme {
     }
 }
 
-/// Scans `${` or `%{` and an optional `~`. With a doubled sign, the token has the kind `escaped`.
+/// Scans `${` or `%{` and an optional `~`. For the escapes `$${` and `%%{`, the token has the kind `escaped`.
 fn sequence_start(bytes: &[u8], escaped: Kind) -> Option<Lexeme> {
     let (kind, length) = match bytes {
         [b'$', b'{', ..] => (Kind::Interpolation, 2),
@@ -241,7 +242,7 @@ fn ordinary_length<const QUOTED: bool>(text: &str) -> usize {
             b'$' | b'%' | b'\r' | b'\n' => break,
             b'\\' if QUOTED && text[end + 1..].starts_with(is_escapable) => 2,
             b'\\' | b'"' if QUOTED => break,
-            // Every character that stands for invalid UTF-8 starts with this byte.
+            // Each byte of invalid UTF-8 was replaced with a placeholder character, whose encoding starts with 0xf4.
             0xf4 if text[end..].starts_with(is_invalid_byte) => break,
             _ => 1,
         };

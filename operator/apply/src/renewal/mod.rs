@@ -1,7 +1,8 @@
 //! Evaluates provider configurations with data sources that are read again.
 //!
-//! A *renewal* is such a second read, which gives providers current credentials. The renewed values are in tables of their
-//! own, each an [`Engine`] with separate values, so they reach neither a resource nor the state:
+//! A *renewal* is such a second read, which gives providers current credentials. The renewed values must reach neither
+//! a resource nor the state. They are therefore held in two *tables*, each an [`Engine`] whose values are separate from
+//! those of the apply:
 //!
 //! - The *first table* is filled before any change, with the planned values of managed resources.
 //! - The *late table* combines the same reads with the applied values, for the providers that depend on this apply's
@@ -30,7 +31,7 @@ pub(crate) struct Renewal<'r, 'a> {
     pub(crate) engine: &'r Engine<'a>,
     plan: &'r Plan,
     pub(crate) inputs: &'r ProviderInputs,
-    /// The changes of the current objects of each resource among the inputs.
+    /// The planned changes of each resource in `inputs`, except those of deposed objects.
     changes: HashMap<&'r AbsResource, Vec<&'r Change>>,
     reads: Mutex<BTreeMap<ResourceInstance, RenewedRead>>,
 }

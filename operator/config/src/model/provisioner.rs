@@ -138,7 +138,7 @@ impl ResourceConfig {
 
 impl Provisioner {
     /// Returns the connection that the provisioner uses. `outer` is the `connection` block of the enclosing resource or
-    /// `removed` block, and the arguments of the provisioner's own block override its arguments.
+    /// `removed` block. An argument in the provisioner's own block overrides the same argument in `outer`.
     pub fn effective_connection(&self, outer: Option<&Body>) -> Option<Body> {
         match (&self.connection, outer) {
             (Some(inner), Some(outer)) => {

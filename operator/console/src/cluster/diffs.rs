@@ -207,8 +207,8 @@ impl Diffs {
     }
 }
 
-/// Runs `work` on a blocking thread. That thread continues even if the browser disconnects and this future is dropped, so
-/// the thread owns the permit.
+/// Runs `work` on a blocking thread. If the browser disconnects, this future is dropped, but the thread continues to
+/// use memory. The thread therefore owns the permit, so that no other read starts before `work` ends.
 async fn decode<T: Send + 'static>(
     permit: Option<OwnedSemaphorePermit>,
     work: impl FnOnce() -> serde_json::Result<T> + Send + 'static,

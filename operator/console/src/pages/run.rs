@@ -37,7 +37,7 @@ struct RunPage<'a> {
     may_cancel: bool,
 }
 
-/// What only its Workspace's status shows about a Run in progress.
+/// The facts about a Run in progress that come from its Workspace's status, because the Run object lacks them.
 #[derive(Default)]
 struct ActiveRun {
     progress: Option<ProgressStatus>,

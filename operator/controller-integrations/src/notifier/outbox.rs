@@ -33,7 +33,8 @@ pub(super) fn is_full(outbox: &[Notification]) -> bool {
 
 /// Gives the message its ID, and queues it. If the outbox is full, the message is recorded as failed instead.
 pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message: Notification) {
-    // A reminder is dropped if the same request is still queued. Reminders would otherwise fill the queue during an outage.
+    // A reminder is dropped if a message about the same Workspace, event and plan is still queued. Reminders would
+    // otherwise fill the queue during an outage.
     let is_same = |queued: &Notification| {
         queued.workspace == message.workspace
             && queued.event == message.event
@@ -43,7 +44,7 @@ pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message:
         return;
     }
 
-    // The counts and the subject make the ID unique, and the time keeps it so if the status is reset.
+    // The counts, the Workspace and the event make the ID unique. The time keeps it unique if the status is reset.
     let seed = json!([
         notifier_uid,
         status.delivered,
@@ -103,8 +104,8 @@ pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Optio
     }
 
     clear_claim(status);
-    // The first message pauses the queue. If the claimed messages have failed, a `Retry-After` thus
-    // delays the next message.
+    // The time on the first message pauses the whole queue. So a `Retry-After` is respected even if the claimed
+    // messages have just been removed as failed.
     if let Some(message) = status.outbox.first_mut() {
         message.next_attempt_at = (!delay.is_zero()).then(|| status_time_after(now, delay));
     }

@@ -1,7 +1,8 @@
 //! The checks that previewed plans require: which are due, what their results mean, and which to stop. Pure.
 //!
-//! An *export* is the stored copy of a plan that its checks read. The checker deletes a preview's export when all its
-//! checks have passed or matched, so a check that is edited later needs a new preview.
+//! The *checker* runs the Jobs of checks. An *export* is the stored copy of a plan that its checks read. The checker
+//! deletes a preview's export when every check has a final result (`Passed` or `Matched`), so a check that is edited
+//! later needs a new preview.
 //!
 //! An *entry* is the preview of one proposed change for one Workspace, in the change's status. Its *basis* identifies
 //! the inputs of that preview. `tracker` gets each request from [`CheckedPlans::due_request`], and passes the checker's
@@ -22,8 +23,8 @@ struct CheckedPlan {
     export: Export,
     /// The basis of its entry. It is empty if the plan was never recorded.
     basis: String,
-    /// The complete results of the checks. The entry has a copy, but an oversized status drops details from it, and the
-    /// checker then no longer accepts that copy as authentic.
+    /// The complete results of the checks. The entry's copy is not enough: if the status is too large, details are
+    /// dropped from that copy, and the checker then no longer accepts it as authentic.
     results: Vec<CheckResult>,
     /// The version of the rules for which the checker has nothing left to do.
     finished_version: Option<String>,
@@ -47,8 +48,8 @@ impl CheckedPlans {
         self.0.is_empty()
     }
 
-    /// Registers the plan of an entry that has checks, unless a plan of its Workspace is registered. Another process
-    /// may have recorded the entry. `scope` is called only for a new plan.
+    /// Registers the plan of an entry that has checks, even if another process recorded the entry. Does nothing, and
+    /// does not call `scope`, if a plan of the same Workspace is already registered.
     pub(super) fn adopt(&mut self, entry: &WorkspacePreview, scope: impl FnOnce() -> Option<CheckScope>) {
         let Some(check) = entry.checks.first() else {
             return;
@@ -66,7 +67,7 @@ impl CheckedPlans {
         }
     }
 
-    /// Registers a plan that finished too late to be recorded, so that its export is released.
+    /// Registers a plan that no entry awaits any more, so that `take_outdated` returns its export for deletion.
     pub(super) fn discard(&mut self, workspace: &str, export: Export) {
         self.0
             .entry(workspace.to_owned())

@@ -65,7 +65,7 @@ pub(crate) fn spec(
         let execution = spec.execution.take().unwrap_or_default();
         spec.execution = Some(Execution { mode, ..execution });
     }
-    // A sidecar has the Workspace's credentials, and serves one run at a time.
+    // A preview uses no sidecars, because a sidecar has the Workspace's credentials and serves one run at a time.
     spec.providers.get_or_insert_default().sidecars = Some(Vec::new());
     if settings.has_own_identity() {
         replace_identity(&mut spec, settings)?;

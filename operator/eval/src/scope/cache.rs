@@ -44,7 +44,7 @@ struct Entries {
 pub(crate) struct Key {
     /// The location of the expression in memory.
     address: usize,
-    /// Guards against the reuse of an address.
+    /// Distinguishes the expression from an earlier one that was freed and had the same address.
     span: Span,
     kind: ResultKind,
 }

@@ -1,4 +1,5 @@
-//! Replaces the provider behind a relay with a new process.
+//! Replaces a sidecar's provider with a new process. The *relay* is the process in the sidecar's container that starts
+//! the provider and forwards connections to it.
 //!
 //! Configuring a provider again does not empty all of its caches, but a restart does. A run calls [`request`], and the
 //! relay then calls [`kill`] and starts the provider again.
@@ -26,8 +27,8 @@ pub(super) async fn request(address: &ListenAddress) {
         stream.write_all(REQUEST).await?;
         copy(&mut stream, &mut sink()).await
     };
-    // Errors are ignored. An unreachable sidecar is either still starting, and so has a new provider anyway, or the run's
-    // own connection will fail and report the problem.
+    // Errors are ignored. If the sidecar is unreachable because it is still starting, its provider is new anyway. In
+    // any other case, the run's own connection will fail and report the problem.
     let _ = tokio::time::timeout(TIMEOUT, exchange).await;
 }
 

@@ -1,4 +1,5 @@
-//! Reads the data sources and ephemeral resources that a plan's providers depend on again, without applying the plan.
+//! Repeats the reads of the data sources and ephemeral resources that a plan's providers depend on, without applying
+//! the plan.
 //!
 //! The operator does this after a plan, to find values that differ at every read, such as a token from a data source.
 //! An approval cannot be bound to such a value. The setup is that of an apply, but no resource is planned or changed.

@@ -1,4 +1,5 @@
-//! Gives each run an evaluation [`Budget`] with a clock and a cancellation signal, and reports its error once.
+//! Gives each run an evaluation [`Budget`] with a clock and a cancellation signal, and reports an exceeded limit only
+//! once.
 
 mod large_plans;
 
@@ -62,7 +63,8 @@ impl EvaluationSettings {
     }
 }
 
-/// Runs `work` with limits on the constants that it evaluates: those of the enclosing run, or else of the process.
+/// Runs `work`, and limits the constant expressions that it evaluates. Inside a run, the run's limits apply. Otherwise
+/// the limits of the process apply.
 pub fn with_evaluation_limits<T>(work: impl FnOnce() -> T) -> T {
     with_run_budget(&ConstantContext.budget().unwrap_or_else(process_budget), work)
 }
@@ -74,8 +76,8 @@ pub async fn admit_large_apply() -> LargePlanPermit {
         .await
 }
 
-/// Makes the plan with this `stop` flag preemptible: while the result exists, the flag is set if a large plan that is not
-/// preemptible has to wait for memory.
+/// Makes the plan with this `stop` flag preemptible for as long as the result exists. The flag is set, which cancels
+/// the plan, when another large plan has to wait for memory and is not preemptible itself.
 pub fn make_preemptible(stop: &StopFlag) -> Preemptible {
     LARGE_PLANS.preemptible(stop)
 }

@@ -76,8 +76,9 @@ impl BackendClient {
         })
     }
 
-    /// Limits the memory of concurrent downloads: one of over 8 MiB waits until those of all such clients in this process
-    /// leave enough capacity. A slow server blocks only the downloads of its own `tenant`.
+    /// Limits the memory of concurrent downloads. All clients in this process that have a tenant share one memory
+    /// capacity, and a download of over 8 MiB waits until enough of it is free. A slow server blocks only the downloads
+    /// of its own `tenant`.
     pub fn with_tenant(mut self, tenant: &str) -> Self {
         self.http.turns = Some(Turns::of(tenant));
         self
@@ -117,7 +118,8 @@ impl BackendClient {
     }
 }
 
-/// The value of an argument, or of the first of its variables that is set.
+/// The value of a backend's argument. If the argument is absent, the value comes from the first of its environment
+/// variables that is set.
 struct Setting {
     value: String,
     /// The variable that supplied the value, or `None` for an argument.

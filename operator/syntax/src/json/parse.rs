@@ -217,7 +217,8 @@ impl Parser<'_> {
         State::Abandon(error.at(at))
     }
 
-    /// Counts the tokens through the first closing bracket that leaves no skipped bracket of its kind open.
+    /// Counts the tokens to skip after an error, up to and including a closing bracket of the container's kind. The
+    /// count ends at the first such bracket that leaves none of the skipped opening brackets unclosed.
     fn tokens_through_closer(&self, container: &Container) -> usize {
         let mut balance = 0;
         for (index, token) in self.tokens.iter().enumerate() {

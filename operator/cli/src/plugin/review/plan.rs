@@ -114,7 +114,8 @@ pub(super) fn encode(json: &str, format: Format) -> anyhow::Result<String> {
     Ok(yaml_text(&json))
 }
 
-/// The text for standard output. A long plan begins with an overview of its groups.
+/// The text for standard output. A long plan begins with an overview, which groups the instances that have equal or
+/// similar changes.
 pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
     let list = ChangeList::of(diff.clone()).ok();
     let (review, changes) = match &list {
@@ -137,8 +138,10 @@ pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
     text
 }
 
-/// Formats the review. If there is no record of earlier inputs, the review has every input as an addition, which would be
-/// misleading. They are then listed as current values instead.
+/// Formats the *review*: the context that is published with a diff, such as the revision and the changed inputs.
+///
+/// Without a record of earlier inputs, every input would appear as an addition, which would be misleading. The inputs
+/// are then listed as current values instead.
 fn describe_review(mut review: PlanReview) -> String {
     if review.has_earlier_inputs || review.inputs.is_empty() {
         return review.to_string();
@@ -165,7 +168,8 @@ fn push_escaped(text: &mut String, changes: &str) {
     }
 }
 
-/// Updates a review with the current delays and the time of the last full check, which can change after it is published.
+/// Updates the two parts of a review that can change after it is published: the reasons why the apply is delayed, and
+/// the time at which a plan last read all objects.
 fn current_review(workspace: &Workspace, mut review: PlanReview) -> PlanReview {
     review
         .delays
@@ -226,7 +230,8 @@ fn describe_dependency(variable: &Variable, changed_inputs: &[String]) -> Option
     changed_inputs.contains(&input).then(|| escape_line(&line))
 }
 
-/// Prints the results that no obstacle reports, such as warnings, and the holds that the obstacles may omit.
+/// Prints the rule results and the holds that `obstacles` may not mention. An *obstacle* is a reason why the plan is
+/// not applied, so a rule's warning is not one. A *hold* makes certain changes need approval.
 pub(super) fn print_rules_and_holds(
     results: &[RuleResult],
     workspace: &Workspace,

@@ -32,7 +32,8 @@ pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -
     }
 }
 
-/// The table of outcomes, most urgent first, and its collapsed full form.
+/// Returns the table of outcomes, most urgent first. If that table combines equal rows, the second section is a
+/// collapsed table with every row.
 pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> [Section; 2] {
     let mut followed: Vec<_> = entries
         .iter()

@@ -1,4 +1,5 @@
-//! The facts on which one decision is based, apart from the `Memory`. A fact that is absent counts as unknown.
+//! The facts on which one decision of a Repository's task is based, in addition to the task's `Memory` of earlier
+//! decisions. A fact that is absent counts as unknown.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,9 +28,11 @@ pub(crate) struct RepositoryObservation<'a> {
     pub(crate) has_rival: bool,
     /// `None` if the PlanPolicies are unreadable or invalid.
     pub(crate) check_rules: Option<CheckRules>,
-    /// How the Workspaces depend on each other. It is read only if a pull request needs its omissions.
+    /// How the Workspaces depend on each other. This is read only to find a pull request's *omissions*: the Workspaces
+    /// that its merge may change without a preview.
     pub(crate) links: Links,
-    /// `None` if no preview needs a forecast.
+    /// The inputs of *forecasts*, which predict how the gate will treat a previewed plan after the merge. `None` if no
+    /// preview needs one.
     pub(crate) forecasts: Option<ForecastInputs<'a>>,
     /// By the number of the pull request.
     pub(crate) requests: BTreeMap<i64, RequestFacts>,
@@ -40,7 +43,8 @@ pub(crate) struct RepositoryObservation<'a> {
 pub(crate) struct RequestFacts {
     /// The user who allowed the preview of a fork's head commit.
     pub(crate) permissions: BTreeMap<String, String>,
-    /// The digests and decisions of its PlanApprovals. They are read only if an earlier plan could be dropped.
+    /// The plan digest and the decision of each of the pull request's PlanApprovals. They determine which earlier
+    /// previewed plans are retained, so they are read only if such a plan could be dropped.
     pub(crate) decisions: Option<Vec<(String, ApprovalDecision)>>,
     pub(crate) check_answers: BTreeMap<String, CheckProgress>,
     /// The dependencies in other namespaces whose outputs the merge may change.

@@ -33,7 +33,8 @@ use crate::cluster::{
 /// did not have the annotation [`ORIGINAL_UID`].
 const VELERO_RESTORE: &str = "velero.io/restore-name";
 
-/// A PlanApproval without the metadata that could make a whole list undecodable.
+/// A PlanApproval with only its annotations and the metadata that the API server validates. Other metadata is skipped,
+/// because one malformed value in it would make a whole list undecodable.
 #[derive(Clone, Debug, Deserialize, Resource)]
 #[resource(inherit = PlanApproval)]
 pub struct StoredApproval {
@@ -54,7 +55,8 @@ impl StoredApproval {
             && secret.is_some_and(|secret| self.annotations().get(REJECTED_STATE) == Some(secret))
     }
 
-    /// Whether this is a restored copy. The admission policy uses the same test, and does not verify copies.
+    /// Whether this PlanApproval was restored from a backup. The admission policy recognizes such copies in the same
+    /// way, and does not verify their approvers.
     fn is_copy(&self) -> bool {
         let original = self.annotations().get(ORIGINAL_UID);
         self.labels().contains_key(VELERO_RESTORE)
@@ -123,7 +125,8 @@ format!("the approver is not verified, because ValidatingAdmissionPolicy {policy
         matches!(checked, Ok(admission::Enforcement::Since(_)))
     }
 
-    /// The changes that rejections of previews list themselves, by the name of the PlanApproval.
+    /// The changes that each rejection of a preview lists in its annotation, by the name of the PlanApproval. The
+    /// annotation is needed if the preview is already gone.
     pub(crate) async fn rejected_changes(
         &self,
         client: &Client,
@@ -143,8 +146,12 @@ format!("the approver is not verified, because ValidatingAdmissionPolicy {policy
             .is_ok_and(|stored| !stored.is_empty())
     }
 
-    /// Deletes the PlanApprovals with the Workspace's label, except for these digests. Others may belong to a tool.
-    /// The approvals of a pull request are deleted with its PullRequest, and its rejections when their holds end.
+    /// Deletes the PlanApprovals that have the Workspace's label, unless their digest is in `retained`. A PlanApproval
+    /// without the label may belong to another tool.
+    ///
+    /// Decisions on a pull request are not deleted here. An approval is deleted with its PullRequest. A rejection
+    /// leaves a *hold*, which makes later plans with the same changes need approval, and is deleted when that hold
+    /// ends.
     pub async fn prune(
         &self,
         client: &Client,

@@ -28,7 +28,8 @@ use crate::cluster::{
 /// sync that caused it, does not come from the same commit.
 const MAX_AGE: SignedDuration = SignedDuration::from_secs(600);
 
-/// Searches the namespace for a renamed Workspace, and then other namespaces for a desired one with the same name.
+/// Searches the namespace for a renamed Workspace. If there is none, searches other namespaces for a Workspace that has
+/// the same name and that the manifests of a GitOps tool contain.
 pub(super) async fn find(
     client: &Client,
     findings: &[ToolFinding],
@@ -48,7 +49,7 @@ pub(super) async fn find(
         let api = Api::<Identity<Workspace>>::namespaced(client.clone(), &key.namespace);
         let is_successor = match api.get(&key.name).await {
             Ok(found) => is_new(key, found.meta(), deletion, sync_started),
-            // It is desired, and has yet to be created.
+            // The manifests contain that Workspace, but the tool has not created it yet.
             Err(kube::Error::Api(status)) if status.code == 404 => true,
             Err(kube::Error::Api(status)) if status.code == 403 => false,
             Err(error) => return Err(failed_to("read a Workspace in another namespace")(error)),
@@ -63,7 +64,8 @@ pub(super) async fn find(
     Ok(None)
 }
 
-/// Finds a Workspace whose `secretSuffix` is the name of the deleted one, but names another state.
+/// Finds a Workspace whose `secretSuffix` is the deleted Workspace's name, although the deleted Workspace's state has
+/// another suffix or Terraform workspace.
 ///
 /// This is a likely mistake in a second rename. Suppose that `a` was renamed to `b`, which keeps the suffix `a`. When
 /// renaming `b` to `c`, the user sets the suffix `b`, although the state still has the suffix `a`.
@@ -80,7 +82,8 @@ fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Opt
             return false;
         }
 
-        // The Terraform workspaces of one configuration ordinarily share a suffix.
+        // The Terraform workspaces of one configuration ordinarily share a suffix. A candidate with another Terraform
+        // workspace therefore counts only if it is new.
         other.spec.terraform_workspace == *terraform_workspace
             || is_new(
                 &watch_key(&key_of(other)),
@@ -110,20 +113,23 @@ fn is_older(other: &ObjectMeta, own: &ObjectMeta) -> bool {
 
 /// Whether the Workspace `key` is recent enough to come from the commit that removed the deleted one.
 ///
-/// With `PruneLast`, one sync can create a Workspace and prune its predecessor hours later.
+/// The age is measured from the start of the sync, if that is earlier than the deletion. With Argo CD's `PruneLast`,
+/// one sync can create a Workspace and delete its predecessor hours later.
 fn is_new(
     key: &ObjectKey,
     other: &ObjectMeta,
     deletion: &Deletion<'_>,
     sync_started: Option<Timestamp>,
 ) -> bool {
-    // The next sync overwrites the start time, which must not end the evidence.
+    // A later sync overwrites `sync_started`, so the same Workspace would then seem too old. A Workspace that was found
+    // once therefore remains a lookalike.
     if was_lookalike(key, deletion.workspace) {
         return true;
     }
 
     let own = &deletion.workspace.metadata;
-    // The sync that created the deleted Workspace did not also replace it.
+    // Ignore a sync that started before the deleted Workspace existed. That sync created it, and did not also replace
+    // it.
     let sync_started =
         sync_started.filter(|started| own.creation_timestamp.iter().all(|time| time.0 < *started));
     let deleted_at = own.deletion_timestamp.iter().map(|time| time.0);

@@ -9,17 +9,18 @@
 //!
 //! Thirty seconds after a deletion, `argo`, `flux` and `helm` each return a *finding* with what their tool shows.
 //! `intent` combines the findings, and decides whether there is *evidence* of a rename, move or re-creation. If there
-//! is none, `lookalike` searches for a successor with another state. The condition `StillDesired` stores that there was
-//! evidence, until an owner shows the removal.
+//! is none, `lookalike` searches for a Workspace that seems to replace the deleted one, but uses another state. The
+//! condition `StillDesired` records that there was evidence, until an owner shows that the manifest was removed.
 //!
 //! With evidence, the destroy needs approval. To keep the resources instead, a user requests a *handover*: an
-//! annotation with the Workspace's UID, which turns the deletion policy into `Retain`. The state records the handover,
-//! and still counts as a dependent of its dependencies until another Workspace names it. The outputs Secret and
-//! ConfigMap outlast a handover too; see `workspace::act::outputs::anchor`.
+//! annotation with the Workspace's UID, which turns the deletion policy into `Retain`. The state records the handover.
+//! Until another Workspace names that state, it still counts as a dependent of the Workspaces that the deleted one
+//! depended on. The outputs Secret and ConfigMap outlast a handover too; see `workspace::act::outputs::anchor`.
 //!
 //! # Waits
 //!
-//! After the decision, `sync_wait` adds advice if the Workspace and an Argo CD sync wait for each other.
+//! A Workspace and an Argo CD sync can wait for each other, for example if the Workspace needs a Secret from a later
+//! sync wave. When the reconciler has decided to wait, `sync_wait` detects this and adds advice to the status.
 //!
 //! # Requests
 //!

@@ -1,6 +1,7 @@
 //! Reads Workspaces, including those that the API server accepted but the operator cannot decode, as after a rollback.
 //!
-//! Such a Workspace still names a state, and its resources still use those of its dependencies.
+//! Such a Workspace must not be overlooked. It still names a state, and its resources still rely on the resources of
+//! its dependencies.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +19,8 @@ use serde_json::{
 
 use super::identity::validated_metadata;
 
-/// If one of these fields cannot be decoded, it (or each of its items) is reduced to these keys, which name other objects.
+/// The spec fields that name other objects, each with the keys that hold those names. If such a field cannot be
+/// decoded, only these keys are retained. In a list, that applies to each item.
 const REFERENCES: [(&str, &[&str]); 7] = [
     ("credentialFiles", &["name", "valueFrom"]),
     ("env", &["name", "valueFrom"]),
@@ -29,7 +31,7 @@ const REFERENCES: [(&str, &[&str]); 7] = [
     ("variablesFrom", &["kind", "name"]),
 ];
 
-/// The values remain text, because their depth is not limited.
+/// The values remain unparsed text, because they can be nested more deeply than the JSON parser allows.
 type Fields = BTreeMap<String, Box<RawValue>>;
 
 #[derive(Deserialize)]
@@ -58,8 +60,8 @@ pub(crate) async fn list(client: &Client, namespace: &str) -> kube::Result<Vec<W
 
 /// Decodes a Workspace, or builds a cautious stand-in if that is only partly possible.
 ///
-/// The stand-in is in `PlanOnly` mode, because the operator applies nothing for it. It reports a run with an unknown outcome,
-/// because it may have resources.
+/// The stand-in is in `PlanOnly` mode, because the operator applies nothing for it. Its status reports a run with an
+/// unknown outcome, so that callers assume that the Workspace may have resources.
 pub(in crate::cluster) fn decode(text: &str) -> serde_json::Result<Workspace> {
     let (mut workspace, is_complete) = salvage(text)?;
     if !is_complete {
@@ -97,7 +99,8 @@ pub fn salvage(text: &str) -> serde_json::Result<(Workspace, bool)> {
     Ok((workspace, false))
 }
 
-/// Adds the decodable `fields` to `minimal`, which has those that `T` requires.
+/// Builds a `T` from `minimal` and from each of the `fields` that can be decoded. `minimal` supplies the fields that
+/// `T` requires.
 fn salvage_fields<T: DeserializeOwned>(minimal: &impl Serialize, fields: Fields) -> serde_json::Result<T> {
     let required: Fields = convert(minimal)?;
     let mut accepted = required.clone();

@@ -72,7 +72,8 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
     add_history(&mut request.history, observed, decision);
     add_annotations(&mut request, observed);
     adapt_to_operation(&mut request);
-    // An earlier configuration may name a location that the replica has left, so the run gets the known location.
+    // The state's *replica* is its copy in an outside backend. The replica may have moved since an earlier
+    // configuration was current. The run therefore gets the known location, so that it does not write to the old one.
     if uses_earlier_configuration(observed, &request.action)
         && let Some(replica) = &observed.status.replica
     {
@@ -114,8 +115,8 @@ fn attribution(observed: &Observed, request: &RunRequest) -> Attribution {
 
 /// Sets the annotations that the run handles.
 ///
-/// Operations and background runs handle only the check of the replica. They leave reconcile requests and provider
-/// upgrades to the Workspace's next regular plan.
+/// Operations and background runs handle only the check of the state's replica, its copy in an outside backend. They
+/// leave reconcile requests and provider upgrades to the Workspace's next regular plan.
 fn add_annotations(request: &mut RunRequest, observed: &Observed) {
     let is_background = matches!(
         request.info.kind,
@@ -127,6 +128,7 @@ fn add_annotations(request: &mut RunRequest, observed: &Observed) {
             .annotations
             .replica_check
             .clone_from(&observed.annotations.replica_check);
+        // Restore the selected provider versions, which `add_history` clears if an upgrade is requested.
         request
             .history
             .record
@@ -197,8 +199,8 @@ fn add_history(history: &mut History, observed: &Observed, decision: &Decision) 
     let status = &observed.status;
     let observation = &observed.observation;
 
-    // An apply stores the status's facts as they will be once it has started. With a request for a provider upgrade,
-    // any other run forgets the selected provider versions.
+    // An apply stores the facts that the status will have once the apply has started. Any other run stores the current
+    // facts, but drops the selected provider versions if a provider upgrade is requested.
     if let Decision::Apply { digest, kind } = decision {
         let mut started = status.clone();
         record_started_apply(&mut started, digest);
@@ -258,7 +260,7 @@ fn cause(observed: &Observed, decision: &Decision) -> Option<String> {
 
 /// The source revision of a run. A destroy that is planned from the last applied plan has none.
 fn revision(observed: &Observed, inputs_digest: Option<&str>) -> Option<String> {
-    // The input digest of an import ends with that of the Workspace.
+    // `ends_with` also matches an import, whose input digest has the Workspace's input digest as its suffix.
     let is_current = inputs_digest?.ends_with(observed.observation.inputs_digest()?);
     let is_remote = observed.workspace.spec.source.is_fetched();
     let revision = observed.observation.revision.clone();
@@ -299,8 +301,10 @@ fn check(observed: &Observed) -> Option<Check> {
     let status = &observed.status;
     let due = observed.observation.due?;
 
-    // A shared check uses the provider processes of several Workspaces, and only confirms the latest plan. After a plan
-    // with a minimal refresh, it would not end the holds that only a full plan can end.
+    // A *shared* drift check uses provider processes that serve several Workspaces. It can only confirm that the latest
+    // plan is still empty, so it does not count as a new full plan. Some *holds*, which make changes need approval, end
+    // only with a full plan. The check is therefore not shared if the latest plan used a *minimal refresh*, which reads
+    // only some objects.
     let is_empty = status
         .plan
         .iter()
@@ -316,8 +320,11 @@ fn check(observed: &Observed) -> Option<Check> {
     })
 }
 
-/// Whether a plan with another cause also serves as a drift check, so that its full refresh must find what a check
-/// would. That is so if a check is due, or if later plans with a minimal refresh will rely on this refresh.
+/// Whether a plan that was not started as a drift check also serves as one. Its refresh must then find all the drift
+/// that a check would find.
+///
+/// That is so if a check is due. It is also so if `spec.plan.minimalRefresh` is set, because later plans then read only
+/// some objects and rely on this plan for the others.
 fn replaces_check(observed: &Observed, cause: Cause) -> bool {
     let observation = &observed.observation;
     // `due` can also be the time of a retry, or of the plan for deferred changes. Neither is a drift check.
@@ -453,10 +460,11 @@ fn apply_params(observed: &Observed, digest: &str) -> Option<ApplyParams> {
 /// What is known about the newest source, for a destroy that is planned from the last applied plan instead.
 fn latest_source(observed: &Observed) -> LatestSource {
     let resolution = observed.resolution.as_ref();
-    // `status.source` outlasts a change to a source that needs no fetch.
+    // `status.source` is stale if the spec has changed to a source that needs no fetch, such as an inline one.
     let is_fetched = resolution.is_some_and(|resolution| resolution.source.is_some());
     let status = observed.status.source.as_ref();
-    // An empty list is no evidence, because earlier CRDs prune the field.
+    // An empty list does not show that the source has no destroy settings, such as `prevent_destroy`, because earlier
+    // CRDs prune the field.
     let fetched = status.filter(|source| is_fetched && !source.destroy_settings.is_empty());
     LatestSource {
         destroy_settings: fetched.map(|source| source.destroy_settings.clone()),

@@ -1,4 +1,4 @@
-//! Explains why a Job has no Pod, or why its Pod does not run. Runs and checks share this. Pure.
+//! Explains why a Job has no Pod, or why its Pod does not run. It serves the Jobs of both runs and checks. Pure.
 
 use ashlar_api::escape_line;
 use ashlar_controller_model::reporting::message::truncate_to;

@@ -1,8 +1,15 @@
 //! The stored form of a plan and its files, and the digest that an approval refers to.
 //!
-//! The digest covers what the apply uses. Version 1 hashes whole objects. Version 2 hashes the bound settings of providers
-//! and the values that the apply evaluates again, so that a renewed credential does not change it. The CLI and plans
-//! without changes always use version 1, and a new plan keeps that version if an approval may name its digest.
+//! The digest covers what the apply uses, and has two versions:
+//!
+//! - Version 1 hashes whole objects.
+//! - Version 2 hashes the values that the apply evaluates again, and the provider settings for which an approval is
+//!   valid. A renewed credential therefore does not change it.
+//!
+//! The CLI and plans without changes always use version 1. Another plan uses version 1 if an earlier release gave it
+//! that digest, because an approval may name it.
+//!
+//! The *formats* that fields mention are versions of the storage format, and are unrelated to those of the digest.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
@@ -43,31 +50,33 @@ pub(in crate::run) struct StoredPlan {
 
 /// What a plan passes on to its apply and to later plans.
 ///
-/// Of these notes, the digest covers only the [`Coverage`]. Some of the others affect how the apply plans each
-/// instance again, but the apply fails unless that yields the planned values.
+/// Of these notes, the digest covers only the [`Coverage`]. Some of the other notes affect how the apply plans each
+/// instance again. They cannot change the approved result, because the apply fails unless it arrives at the planned
+/// values.
 #[derive(Default, Serialize, Deserialize)]
 pub(in crate::run) struct PlanNotes {
     /// The attributes whose drift the plan does not revert.
     pub(in crate::run) preserved: Preserved,
-    /// What the apply stores with the state.
+    /// The facts that the apply stores with the state, which later plans use to explain their changes.
     pub(in crate::run) baseline: Option<Baseline>,
-    /// A hash of the provider inputs. Plans of earlier releases have none.
+    /// A hash of the provider settings, the ServiceAccount and the ephemeral variables. Plans of earlier releases have
+    /// none.
     #[serde(default)]
     pub(in crate::run) binding: Option<String>,
-    /// The inputs as reviewers saw them, with which the review of a later plan is compared.
+    /// The inputs as reviewers saw them. The review of a later plan compares its own inputs with these.
     #[serde(default)]
     pub(in crate::run) inputs: Option<AppliedInputs>,
     /// How secrets can reach the outputs that are not sensitive.
     #[serde(default)]
     pub(in crate::run) exposure: Option<crate::run::output_guard::Exposure>,
-    /// The written entries that come from earlier applies, and not from planning.
+    /// The paths in `StoredPlan::written` that come from earlier applies, and not from planning.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(in crate::run) restored: BTreeSet<String>,
     /// See [`Coverage::evaluated`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(in crate::run) evaluated: Option<String>,
-    /// The provider settings that an approval binds. Without these, as in the plans of earlier releases, the apply renews
-    /// and compares nothing.
+    /// The hashes of the provider settings for which an approval is valid. Plans of earlier releases have none, so
+    /// their apply neither renews credentials nor compares settings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(in crate::run) destinations: Option<BoundDestinations>,
     /// The attributes that the plan's changes refer to. A later drift check compares their values.
@@ -79,7 +88,8 @@ pub(in crate::run) struct PlanNotes {
 pub(in crate::run) struct Coverage {
     /// See [`PlanNotes::binding`].
     pub(in crate::run) binding: Option<String>,
-    /// A hash of the values that the apply uses again, and of its destinations. Without it, the digest has version 1.
+    /// A hash of the values that the apply evaluates again, and of the provider settings in `PlanNotes::destinations`.
+    /// Without it, the digest has version 1.
     pub(in crate::run) evaluated: Option<String>,
 }
 
@@ -113,7 +123,8 @@ pub(in crate::run) async fn save(
 
 /// Returns an encoded [`Envelope`].
 async fn load_bytes(session: &RunSession, digest: &str) -> Result<Option<Vec<u8>>, Diags> {
-    // A plan is authenticated, so a cached copy is valid. Only its absence could be outdated.
+    // A stored plan is authenticated, so a copy from the cache is valid. If the cache has no copy, it may be outdated,
+    // so the API server is asked.
     if let Ok(Some(bytes)) = session.plans(session.cached_client()).load(digest).await {
         return Ok(Some(bytes));
     }
@@ -122,7 +133,7 @@ async fn load_bytes(session: &RunSession, digest: &str) -> Result<Option<Vec<u8>
         return Ok(bytes);
     }
 
-    // The plan can be from before the state left its terminating namespace.
+    // The state was moved out of its terminating namespace. A plan from before the move is still stored there.
     let original = session.plans_in(session.client(), &session.workspace.namespace);
     original.load(digest).await
 }
@@ -158,8 +169,8 @@ pub(in crate::run) async fn load(session: &RunSession, digest: &str) -> Result<O
 
 /// The digest of a plan. It covers all files, because a plan does not record which of them its providers read.
 ///
-/// The digest never equals a consumed one. After a state is restored from a backup, the same plan could otherwise match an
-/// approval that is still in the spec.
+/// The digest never equals that of a plan whose approval is already consumed. After a state is restored from a backup,
+/// the same plan could otherwise match an old approval that is still in the spec.
 pub(in crate::run) fn digest(
     session: &RunSession,
     state: &Recovered,

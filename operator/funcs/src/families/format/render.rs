@@ -11,7 +11,8 @@ use unicode_segmentation::UnicodeSegmentation;
 
 use super::syntax::Verb;
 
-/// Limits the padding and digits that a verb allocates before its output is charged.
+/// The largest width or precision. A verb allocates its padding and digits before its output counts against the
+/// evaluation's memory limit, so they need a limit of their own.
 const MAX_WIDTH: usize = 1_000_000;
 const DEFAULT_PRECISION: usize = 6;
 

@@ -120,9 +120,10 @@ impl Engine<'_> {
 
         let (value, marks) = value.unmark_deep();
         // An apply that allows deferral is followed by another plan, which must see the results of the apply. A process
-        // may have cached older data, so it is not reused. For example, the Kubernetes provider caches the cluster's
-        // resource kinds. `unknown_allowed` is false only during an apply.
+        // may cache older data, as the Kubernetes provider does with the cluster's resource kinds. Such an apply
+        // therefore does not share its processes with other runs. `unknown_allowed` is false only during an apply.
         let precedes_next_plan = self.allow_deferral && !unknown_allowed;
+        // A process with ephemeral arguments is not shared either, because those values must not outlive the run.
         let is_single_use = marks.contains(Mark::Ephemeral) || precedes_next_plan;
 
         if !value.is_wholly_known() && self.awaits_variables() {

@@ -1,11 +1,13 @@
 //! Answers reads from memory while a watch shows that the object has not changed.
 //!
-//! Watches deliver only names and resource versions. The content comes from this process's own requests, including its writes,
-//! so a replica holds only the objects that it uses, and always reads what it has written. A read that the cache cannot vouch
-//! for goes to the API server, as does every request of an impersonated user.
+//! Watches deliver only names and resource versions. The content comes from the responses to this process's own
+//! requests, including its writes. A replica therefore holds only the objects that it uses, and always reads what it
+//! has written. A read goes to the API server unless the cached response is known to be current. So does every request
+//! of an impersonated user.
 //!
-//! Reconciles read through this cache. A deletion and the confirmation of an apply bypass it, and so does a second read
-//! that verifies a problem. Writes use the store's `request_client`, which retries the conflicts of quota admission.
+//! Reconciles read through this cache. They bypass it for a deletion, for the confirmation of an apply, and when they
+//! read again to verify a problem that a cached read showed. Writes use the store's `request_client`, which retries a
+//! conflict in the API server's quota accounting.
 //!
 //! The cache wraps a `kube::Client`, so callers use the ordinary API. `path` parses the URL of a request, and `table`
 //! decides whether a stored response is current.
@@ -55,7 +57,8 @@ impl ApiCache {
         self.wrap(client, Usage::UpdateOnly)
     }
 
-    /// Starts to cache the collection at `url`. Without `is_complete`, the watch has a selector and cannot show absence.
+    /// Starts to cache the collection at `url`. `is_complete` is false if the watch has a selector. An object that such
+    /// a watch does not report may still exist.
     pub fn feed(&self, url: &str, is_complete: bool) -> CacheFeed {
         let collection = ApiPath::parse(url).unwrap_or_default();
         CacheFeed {
@@ -94,7 +97,7 @@ impl ApiCache {
                 Lookup::Absent => {
                     return respond(StatusCode::NOT_FOUND, NOT_FOUND.as_bytes().to_vec().into());
                 }
-                // The whole object also answers a request for its metadata.
+                // Drop any request for only the metadata. The whole object also answers it, and can be cached.
                 Lookup::Unknown if path.name.is_some() => {
                     request.headers_mut().remove(ACCEPT);
                 }
@@ -168,6 +171,7 @@ impl CacheFeed {
 
 impl Drop for CacheFeed {
     fn drop(&mut self) {
+        // The cache does not trust a watch until its list has ended, and this list never ends.
         self.cache.0.lock().observe(&self.watch, Change::ListStarted);
     }
 }

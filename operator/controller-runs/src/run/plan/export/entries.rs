@@ -8,7 +8,8 @@ use serde_json::Value as Json;
 use super::shape::{Shape, schema};
 use crate::run::plan::masking::json::{hide, retain};
 
-/// The members of an entry that are exported. Identities are omitted, because they copy attributes without their marks.
+/// The members of an entry that are exported. Resource identities are omitted, because an identity copies attributes
+/// without marking them as sensitive.
 const MEMBERS: [&str; 23] = [
     "address",
     "previous_address",
@@ -45,10 +46,10 @@ const CHANGE_MEMBERS: [&str; 8] = [
     "importing",
 ];
 
-/// One value of an entry, such as that before a change, together with its *trees of flags*: the parallel values in which
-/// `true` marks a part as sensitive or unknown.
+/// Locates one value of an entry, such as the value before a change, and its *trees of flags*. Such a tree has the same
+/// structure as the value, and has `true` for each part that is sensitive or unknown.
 ///
-/// Each field is the name of a member of the entry's body.
+/// Each field is the name of a member of the JSON object that `Entry::body` returns.
 #[derive(Clone, Copy)]
 pub(super) struct Side {
     pub(super) value: &'static str,
@@ -149,7 +150,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// The object that has the sides.
+    /// The JSON object that contains the members that `sides` names.
     pub(super) fn body(&self) -> &Json {
         match self.kind {
             Kind::Change | Kind::UnappliedChange => &self.json["change"],
@@ -165,7 +166,8 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// All entries of a JSON plan. It calls itself for the nested objects, whose members have distinct names.
+/// All entries of a JSON plan. The function recurses into nested objects, such as `planned_values`. One `match` serves
+/// all levels, because each member name has only one meaning.
 pub(super) fn of_document<'a>(json: &'a mut Json, schemas: &'a Schemas) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
     for (name, member) in json.as_object_mut().into_iter().flatten() {

@@ -37,7 +37,7 @@ impl Attempt {
     }
 }
 
-/// Why a version was archived. A stored format, which entries of earlier releases lack.
+/// Why a state was added to the history. This is a stored format. Entries that earlier releases wrote have no purpose.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Purpose {
     /// The UID of the Workspace.

@@ -43,8 +43,8 @@ pub(super) async fn copy_key_copy(client: &Client, from: &Slot, to: &Slot) -> St
     }
 }
 
-/// Adds each key in `spare` that `entries` lacks. If its name is taken, the key gets a new one. That is safe because
-/// keys are looked up by fingerprint.
+/// Adds each key in `spare` that `entries` lacks. If another key already has its name, the spare key gets a new name.
+/// That is safe because keys are looked up by fingerprint.
 fn add_missing_keys(
     mut entries: BTreeMap<String, ByteString>,
     spare: &SpareKeys,
