@@ -25,7 +25,8 @@ use crate::{settings::Settings, snapshot::Snapshot, transfer::TICKET_KEY};
 
 pub(crate) const FETCH_CONTAINER: &str = "fetch";
 pub(crate) const TOOL_CONTAINER: &str = "check";
-/// On every object of an attempt: the ID of the scope.
+/// The label on every object of an attempt. Its value identifies the *scope*: the Workspace or preview whose plan is
+/// checked.
 pub(crate) const SCOPE_LABEL: &str = "ashlar.dev/check-scope";
 const WORKSPACE_ANNOTATION: &str = "ashlar.dev/check-workspace";
 const RULE_ANNOTATION: &str = "ashlar.dev/check-rule";
@@ -69,9 +70,11 @@ pub(crate) struct Attempt<'a> {
     pub(crate) name: &'a str,
     pub(crate) scope: &'a CheckScope,
     pub(crate) scope_id: &'a str,
+    /// The digest of the plan.
     pub(crate) digest: &'a str,
     pub(crate) rule: &'a str,
     pub(crate) check: &'a Check,
+    /// The contents of the files and environment variables that the tool receives.
     pub(crate) snapshot: &'a Snapshot,
 }
 
@@ -230,8 +233,8 @@ fn restrict(mut container: Value, settings: &Settings) -> Value {
     container
 }
 
-/// Adds the missing requests and limits. If a default would put a request above its limit, it takes the configured value of
-/// the other instead.
+/// Adds the missing requests and limits. A request must not exceed its limit, so a default request is lowered to a
+/// configured limit, and a default limit is raised to a configured request.
 fn with_defaults(mut resources: ResourceRequirements) -> ResourceRequirements {
     let requests = resources.requests.get_or_insert_default();
     let limits = resources.limits.get_or_insert_default();

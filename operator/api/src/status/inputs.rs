@@ -33,7 +33,7 @@ pub struct SourceStatus {
     #[schemars(length(max = 256))]
     pub modules: Vec<ModulePin>,
     /// Hashes of the `prevent_destroy` arguments, `destroy = false` arguments and destroy events in this revision. For
-    /// internal use: a destroy from the last applied configuration fails if it would ignore one.
+    /// internal use: a destroy that uses the last applied configuration fails if that configuration lacks one of them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub destroy_settings: Vec<String>,
     /// Error of the last fetch. Absent if it succeeded.
@@ -84,8 +84,8 @@ pub struct ModulePin {
 pub struct SourceFailure {
     /// Error message.
     pub message: String,
-    /// Revision that was found but could not be fetched, if any. A newer revision blocks plans and applies until it is
-    /// fetched.
+    /// Revision that was found but could not be fetched, if any. If it is newer than `source.revision`, plans and
+    /// applies wait until it is fetched.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub revision: Option<String>,
     /// Keyed hash of the request, including its credentials. If the request changes, the fetch is retried immediately.
@@ -94,7 +94,7 @@ pub struct SourceFailure {
     pub count: i32,
     /// Time of the next attempt.
     pub retry_at: Time,
-    /// What the failed fetch was meant to check, like `source.checkedFor`. For internal use.
+    /// Like `source.checkedFor`, but for the failed fetch. For internal use.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub checked_for: Option<String>,
 }

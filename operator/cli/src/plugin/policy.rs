@@ -157,8 +157,10 @@ fn delays(policies: &Policies, workspace: &Workspace, time: Timestamp) -> Vec<St
     delays
 }
 
-/// Returns a warning for each resource type, provider or attribute in the rules that seems misspelled. A plan's JSON has no
-/// schemas, so a name is suspect only if the plan has a similar one instead.
+/// Returns a warning for each resource type, provider or attribute in the rules that seems misspelled.
+///
+/// A plan's JSON has no schemas, so the valid names are unknown. A name is therefore reported only if the plan lacks it
+/// and contains a similar name.
 fn misspelled_names(rules: &Rules, plan: &Json) -> Vec<String> {
     let lists = ["resource_changes", "action_invocations"].map(|list| plan[list].as_array());
     let changes: Vec<_> = lists.into_iter().flatten().flatten().collect();
@@ -176,6 +178,7 @@ fn misspelled_names(rules: &Rules, plan: &Json) -> Vec<String> {
         let similar = match name.kind {
             NameKind::ResourceType => name.intended(&types),
             NameKind::Provider => name.intended(&providers),
+            // If the plan lacks one of the rule's resource types, the attribute could belong to that type.
             NameKind::Attribute if name.has_only_types(&types) => {
                 let selected = changes
                     .iter()

@@ -1,4 +1,7 @@
-//! Starts the checker and the endpoint from which checks fetch their plans, and reserves their namespace.
+//! Sets up the checks of PlanPolicy rules, which run as Jobs in a reserved namespace.
+//!
+//! The *checker* manages those Jobs. Each Job fetches its plan from an HTTP endpoint of the operator, in exchange for a
+//! single-use *ticket*.
 
 use std::{net::SocketAddr, path::PathBuf, sync::Arc};
 
@@ -15,7 +18,8 @@ use tokio::{sync::broadcast::error::RecvError, task::JoinSet};
 
 use super::{args::OperatorArgs, http::listen};
 
-/// Why the operator does not serve an object that could refer to the Secrets of checks.
+/// The message for an object in the namespace of checks. The operator ignores such an object, because it could refer to
+/// the Secrets of checks.
 pub(super) const RESERVED_NAMESPACE: &str = "The operator ignores this object, because its namespace is reserved for checks \
     (checks.namespace in the chart). Its status is no longer updated, and a Workspace's deletion cannot finish. To recover, \
     set checks.namespace to a dedicated namespace. Create new objects in another namespace.";
@@ -107,7 +111,8 @@ fn origin(text: &str) -> Option<String> {
     (url.scheme() == "http" && url.as_str() == format!("{origin}/")).then_some(origin)
 }
 
-/// Wakes each Workspace whose checks can advance, and the tasks that preview it, until the result is dropped.
+/// Triggers a reconcile of each Workspace whose checks can advance, and notifies the tasks that preview that Workspace.
+/// This continues until the returned task is dropped.
 pub(super) fn forward_progress(
     checker: &JobChecker,
     context: Arc<Context>,

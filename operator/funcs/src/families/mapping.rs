@@ -190,7 +190,8 @@ fn merge_type(args: &Args<'_>) -> Result<Type, FuncError> {
         return Ok(Type::Dynamic);
     }
 
-    // The types are not collected, because many arguments can share one large object.
+    // The types are compared one at a time. Many arguments can share one large object, so a list of all their types
+    // could use far more memory than the values do.
     let mut types = values.iter().map(Value::ty);
     if let Some(first) = types.next()
         && types.all(|ty| ty == first)

@@ -38,8 +38,10 @@ enum InstanceSet {
 }
 
 impl DependencyOrder {
-    /// Analyzes the acyclic graph `walked`. A targeted run also passes the `untargeted` graph: omitted resources are
-    /// still recorded as dependencies, but do not force `create_before_destroy`.
+    /// Analyzes `walked`, the acyclic graph that the run visits.
+    ///
+    /// A targeted run also passes `untargeted`, the graph before targeting. The resources that targeting omits are
+    /// still recorded as dependencies, but they do not force `create_before_destroy`.
     ///
     /// `visited` returns whether an instance has an apply step, even one that only checks conditions.
     pub fn of(
@@ -73,8 +75,10 @@ impl DependencyOrder {
         all.get(resource).cloned().unwrap_or_default()
     }
 
-    /// Whether the resource or one of its dependents sets `create_before_destroy`. Without inheriting the flag, their
-    /// replacements would form a cycle. Behavior reference: Terraform `transform_destroy_cbd.go`.
+    /// Whether the resource or one of its dependents sets `create_before_destroy`. A resource must inherit the flag
+    /// from its dependents, because the steps that replace both would otherwise form a cycle.
+    ///
+    /// Behavior reference: Terraform `transform_destroy_cbd.go`.
     pub fn is_created_first(&self, resource: &ConfigResource) -> bool {
         self.created_first.contains_key(resource)
     }
@@ -155,7 +159,9 @@ fn awaited_orphans(graph: &Graph<Node>) -> Vec<(usize, ConfigResource)> {
         .collect()
 }
 
-/// Removes each orphan from the lists of the managed resources that the orphan itself depends on according to the state.
+/// Removes the dependencies on orphans that would reverse a dependency in the state.
+///
+/// If the state records that an orphan depends on the managed resource `a`, the orphan is removed from the list of `a`.
 /// Otherwise the state would record a dependency in both directions, and neither object could be destroyed first.
 fn without_reversed(mut lists: Dependencies, graph: &Graph<Node>, state: &State) -> Dependencies {
     for node in graph.nodes() {
@@ -294,9 +300,10 @@ fn created_first(
     result
 }
 
-/// The instances of a repeated resource that its dependents wait for, given the keys in the references of each dependent.
+/// The instances of a resource with `count` or `for_each` that its dependents wait for. `referenced_keys` has one item
+/// for each dependent: the instance keys in its references to the resource.
 ///
-/// A reference depends on all instances if it has no key, or if the instance that it names has no step.
+/// A reference depends on all instances if it has no key, or if the instance that it names has no apply step.
 fn awaited_instances<'k>(
     referenced_keys: impl Iterator<Item = Option<&'k BTreeSet<InstanceKey>>>,
     has_step: impl Fn(&InstanceKey) -> bool,

@@ -70,7 +70,8 @@ impl Turns {
         let (grant, granted) = oneshot::channel();
         let (shared, ended) = oneshot::channel();
         let all = self.all.clone();
-        // A separate task ends the shared turn even while the reader's task is busy with its run.
+        // A separate task holds the shared capacity, so that the capacity is released on time even if the reader's task
+        // is busy with other work.
         tokio::spawn(async move {
             let _permit = all.acquire_many(size).await;
             let _ = grant.send(());

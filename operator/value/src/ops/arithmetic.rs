@@ -57,7 +57,7 @@ pub fn modulo(a: &Value, b: &Value) -> Result<Value, OpError> {
     binary(a, b, Number::modulo, ResultRange::Unbounded)
 }
 
-/// How the result is refined if an operand is unknown.
+/// Which facts are known about the result if an operand is unknown. Such facts are the result's *refinement*.
 #[derive(Clone, Copy, PartialEq)]
 enum ResultRange {
     /// The operation is monotonic in each operand, so the operands' bounds determine the result's bounds.
@@ -92,8 +92,8 @@ fn unknown_number(refinement: Refinement) -> Value {
     unknown_refined(Type::Number, refinement)
 }
 
-/// The bounds of a result, from the operation's values at the four combinations of the operands' limits. Returns `None` if
-/// one of those is undefined.
+/// Computes the bounds of a result, by applying the operation to the four combinations of the operands' lower and upper
+/// bounds. Returns `None` if the operation is undefined for one of the combinations.
 fn result_bounds(a: &Value, b: &Value, operation: Operation) -> Option<Refinement> {
     let a = interval(a);
     let b = interval(b);

@@ -1,8 +1,10 @@
 //! Derives the environment that a variable file or backend file is for from its path.
 //!
-//! The *label* of a file is the words of its path that are neither generic nor part of the module's path: `vars/prod-eu.tfvars`
-//! has the label `prod eu`. A *layer* is a file that several environments share, such as `prod/common.tfvars`. Its label lacks
-//! the last word, and it applies to every environment whose label includes the rest.
+//! The *label* of a file is the words of its path that are neither generic nor part of the module's path. For example,
+//! `vars/prod-eu.tfvars` has the label `prod eu`.
+//!
+//! A *layer* is a file that several environments share. Its label omits the last word, such as `common`. A layer
+//! applies to every environment whose label has all the words of the layer's label.
 //!
 //! For example, `prod/common.tfvars` is a layer with the label `prod`, so it applies to both `prod eu` and `prod us`.
 //! `catalog` finds the candidate files, and `pairing` groups them into environments by these labels.
@@ -26,10 +28,11 @@ const SHARED_WORDS: &str = "all base common default defaults global globals shar
 pub(super) struct Subject<'a> {
     pub(super) path: &'a str,
     pub(super) variables: &'a BTreeSet<String>,
-    /// The required variables that no automatic file sets.
+    /// The required variables that are not set by an automatically loaded file, such as `terraform.tfvars`.
     pub(super) unset: &'a [String],
     /// Whether the backend block lacks settings that locate the state.
     pub(super) has_partial_backend: bool,
+    /// Whether the module uses `terraform.workspace`.
     pub(super) reads_workspace: bool,
 }
 
@@ -51,8 +54,8 @@ impl Labelled<'_> {
         let is_sufficient = |file: &Candidate| {
             !subject.unset.is_empty() && subject.unset.iter().all(|name| file.names.contains(name))
         };
-        // Another file replaces this one if it is in the same directory and has the same purpose. The two are then
-        // alternatives, so this file is for one environment.
+        // Another file replaces this one if it is in the same directory and sets the same variables, or if each of the
+        // two is sufficient. The files are then alternatives, so this file is for one environment.
         let replaces = |other: &Candidate| {
             let is_sibling = other.file != own.file && parent(&other.file) == parent(&own.file);
             let is_alike = other.relation == own.relation && other.kind == own.kind;
@@ -80,7 +83,8 @@ impl Labelled<'_> {
                 .iter()
                 .filter(|file| file.candidate.is_backend() && !file.is_layer)
         };
-        // A backend file with a name such as `global` counts only if one with another label sets the same arguments.
+        // A backend file with a name such as `global` may hold shared settings. It selects a state only if a backend
+        // file with another label sets the same arguments, because the two are then alternatives.
         let selects_state = |own: &Self| {
             !own.has_shared_name()
                 || backends()
@@ -211,8 +215,10 @@ pub(super) fn label_file<'a>(module: &str, candidate: &'a Candidate) -> Labelled
     }
 }
 
-/// Gives the variable files next to a backend file such as `prod/backend.hcl` the label of that file, so that they form one
-/// environment. If two of them set the same variable, they are alternatives, and retain their own labels.
+/// Combines the files of a directory into one environment if its backend file has a generic name, as in
+/// `prod/backend.hcl`. The variable files in that directory get the label of the backend file.
+///
+/// If two of the variable files set the same variable, they are alternatives, and the directory is left unchanged.
 fn merge_directories(module: &str, files: &mut [Labelled]) {
     let is_generic = |file: &str| {
         words(file_name(file))
@@ -245,7 +251,7 @@ fn merge_directories(module: &str, files: &mut [Labelled]) {
     }
 }
 
-/// Whether no two of the files set the same name.
+/// Whether no two of the files set the same variable or backend argument.
 pub(super) fn have_distinct_names<'a>(files: impl Iterator<Item = &'a Candidate>) -> bool {
     let mut seen = BTreeSet::new();
     files.flat_map(|file| &file.names).all(|name| seen.insert(name))

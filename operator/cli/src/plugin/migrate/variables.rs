@@ -1,4 +1,8 @@
-//! Maps `values`, `vars`, `varsFrom` and `tfVarsFiles`. In tofu-controller, each takes precedence over the previous one.
+//! Converts the fields `values`, `vars`, `varsFrom` and `tfVarsFiles` of a tofu-controller object to the variables of a
+//! Workspace.
+//!
+//! In tofu-controller, each of these fields overrides the previous one. Ashlar's precedence differs, so the report gets
+//! a note wherever a variable could get another value.
 
 use serde_json::{Value as Json, json};
 
@@ -56,7 +60,8 @@ pub(super) fn map(spec: &mut Fields, report: &mut Report) -> Variables {
     variables
 }
 
-/// Returns `spec.variableFiles`. tofu-controller resolves these paths from the root of the source.
+/// Returns `spec.variableFiles`. The paths of tofu-controller are relative to the root of the source, so they are
+/// converted to paths relative to `root_module`.
 pub(super) fn files(
     spec: &mut Fields,
     root_module: &str,

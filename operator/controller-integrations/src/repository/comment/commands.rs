@@ -4,7 +4,8 @@ use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
 
 use super::{budget::Section, forecast::is_approvable, markdown::plain_name, repeats};
 
-/// If the names of several Workspaces are longer than this, a command omits them, which selects all affected Workspaces.
+/// The maximum total length of several Workspace names in a command. Above it, the command omits the names, and so
+/// selects all Workspaces that the pull request affects.
 const MAX_NAMES_BYTES: usize = 60;
 /// If more Workspaces than this await approval after the merge, commands are shown only for the first one.
 const MAX_WAITING: usize = 5;

@@ -19,7 +19,8 @@ use super::{
 
 /// Changes with different values share a row only if this many Workspaces have them.
 const MIN_SIMILAR: usize = 4;
-/// A row stands out if another row of its block has this many times as many Workspaces.
+/// A row is *small* if another row of its block and action has at least this many times as many Workspaces. Only a
+/// small row becomes an outlier in `mark_outliers`.
 const OUTLIER_RATIO: usize = 4;
 
 /// One group of one Workspace.
@@ -66,7 +67,7 @@ impl<'a> Row<'a> {
         self.parts.iter().map(|part| part.change)
     }
 
-    /// Identifies each part without the old values that become unknown.
+    /// A hash of each part's changes. It ignores the old value of an attribute that becomes unknown.
     fn outcomes(&self) -> BTreeSet<GroupOutcome<'a>> {
         self.parts
             .iter()
@@ -127,8 +128,9 @@ fn destroyed_objects(change: &Change) -> Option<DestroyedObjects<'_>> {
 
 /// Divides a *family*, the parts that change the same attributes of one block, into rows.
 ///
-/// Parts with equal changes share a row. The remaining parts share one if at least [`MIN_SIMILAR`] Workspaces agree in all
-/// usual values, and so differ only in values that are individual anyway, such as an ID.
+/// Parts with equal changes share a row. The remaining parts are grouped by their *usual* values, those that are common
+/// in the family. Parts with the same usual values differ only in individual ones, such as an ID. They share a row if
+/// they belong to at least [`MIN_SIMILAR`] Workspaces, and otherwise get one row each.
 fn split(family: Vec<Part<'_>>) -> Vec<Row<'_>> {
     // A row of destroyed objects shows no values, so their differences need no separate rows.
     if family[0].change.action == Action::Destroy {
@@ -165,7 +167,8 @@ fn values(change: &Change) -> impl Iterator<Item = u64> {
     change.hashes.iter().flat_map(|line| [line.whole, line.result])
 }
 
-/// The *usual* values: the hashes of lines and of new values that at least two parts, and more than a quarter of all, have.
+/// The *usual* values among `parts`, as hashes of lines and of new values. A value is usual if it occurs in at least
+/// two parts, and in more than a quarter of all parts.
 fn usual_values(parts: &[Part<'_>]) -> BTreeSet<u64> {
     let mut counts = BTreeMap::<u64, usize>::new();
     for part in parts {

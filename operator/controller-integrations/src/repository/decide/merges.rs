@@ -22,15 +22,16 @@ pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
             update_outcomes(request, observed);
         }
 
-        // Nothing more is requested from the host for a finished merge, so no successful request would
-        // ever clear its failure.
+        // Normally, the next successful call to the Git host clears a failure. A finished merge causes no more calls,
+        // so its failure is cleared here.
         if !request.awaits_outcome() {
             request.host.failure = None;
         }
     }
 }
 
-/// An entry keeps its outcome while a fact about its Workspace is unknown.
+/// Updates the outcome of each entry whose Workspace may still act on the merge. If the new outcome depends on a fact
+/// that has not been read yet, the entry retains its previous outcome.
 fn update_outcomes(request: &mut TrackedRequest, observed: &RepositoryObservation<'_>) {
     let targets = observed.expected.targets;
     let fetched = &observed.of_request(request.number()).merges;

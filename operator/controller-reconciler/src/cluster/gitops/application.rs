@@ -1,9 +1,9 @@
 //! The few fields of an Argo CD Application that the operator uses. Pure.
 //!
 //! Argo CD *compares* an Application when it renders the manifests and lists their objects in `status.resources`. A
-//! *sync* applies those manifests, and *prunes* the objects that they no longer contain. It reports in
-//! `status.operationState`. Either part of the status can be the newer one, so an `Entry` combines what both say about
-//! one object.
+//! *sync* applies those manifests, and *prunes* the objects that the manifests no longer contain. The sync reports its
+//! results in `status.operationState`. Either part of the status can be the newer one, so an `Entry` combines what both
+//! say about one object.
 //!
 //! `argo` uses the result to find out why a Workspace was deleted, and `sync_wait` to find out what a sync waits for.
 
@@ -38,7 +38,7 @@ pub(super) struct Application {
     pub(super) cluster: Option<String>,
     /// The namespace of the destination.
     pub(super) destination: Option<String>,
-    /// That namespace, and those of all entries.
+    /// The namespace of the destination, and those of all objects in `status.resources`.
     pub(super) namespaces: BTreeSet<String>,
     pub(super) deleted_at: Option<Timestamp>,
     /// Whether it is being deleted, and deletes its objects too.
@@ -47,15 +47,16 @@ pub(super) struct Application {
     pub(super) is_compared: bool,
     /// Whether the last comparison failed. Before the first comparison, this and `is_compared` are both false.
     pub(super) has_failed: bool,
-    /// Since when it has failed with the same message.
+    /// Since when the comparison has failed with the same message.
     pub(super) failed_since: Option<Timestamp>,
-    /// When it last resolved its sources for a comparison.
+    /// When Argo CD last resolved the sources for a comparison.
     pub(super) compared_at: Option<Timestamp>,
     pub(super) sources: Vec<Source>,
     pub(super) is_syncing: bool,
     /// When the latest sync began.
     pub(super) sync_started: Option<Timestamp>,
-    /// Its Workspaces. If it has any, also the other objects that the running sync has not applied.
+    /// The Application's Workspaces. While a sync runs, the list also has the other objects that are out of sync. It is
+    /// empty for an Application without Workspaces.
     pub(super) entries: Vec<Entry>,
 }
 
@@ -73,11 +74,11 @@ pub(super) struct Entry {
     /// Whether the Application's manifests contain the object.
     pub(super) is_desired: bool,
     pub(super) requires_pruning: bool,
-    /// Whether a sync may have pruned it since the comparison.
+    /// Whether a sync may have pruned the object since the comparison.
     pub(super) may_be_pruned: bool,
-    /// Whether it differs from its manifest, and the running sync has not applied that manifest.
+    /// Whether the object differs from its manifest, and the running sync has not applied that manifest.
     pub(super) is_unapplied: bool,
-    /// Whether the running sync waits for its health or its deletion.
+    /// Whether the running sync waits for the object to become healthy, or to be deleted.
     pub(super) is_awaited: bool,
 }
 
@@ -136,8 +137,8 @@ impl Application {
         self.key.name == instance.name && namespace.is_none_or(|namespace| *namespace == self.key.namespace)
     }
 
-    /// The sources that both Applications follow, each as a pair of this Application's and the other's entry. `HEAD`
-    /// may name any branch, so it matches every target revision.
+    /// Pairs each source of this Application with each source of `other` that has the same repository and target
+    /// revision. `HEAD` may name any branch, so it matches every target revision.
     pub(super) fn shared_sources<'a>(
         &'a self,
         other: &'a Self,
@@ -223,7 +224,7 @@ impl<'a> LatestSync<'a> {
         };
 
         Self {
-            // Between two attempts, an operation is running and has finished.
+            // While a failed sync waits for its retry, its phase is still `Running`, but `finishedAt` is set.
             is_running: operation["phase"] == "Running" && operation["finishedAt"].is_null(),
             results: items(&synced["resources"]),
             has_later_revision: differs("revision") || differs("revisions"),
@@ -237,7 +238,8 @@ impl<'a> LatestSync<'a> {
         let is_pruned = result.is_some_and(|result| result["status"] == "Pruned");
         let is_pending = match result {
             Some(result) => is_pruned || result["hookPhase"] == "Running",
-            // A sync stores its first results only after the first wave has been applied.
+            // A sync stores no results until it has applied its first wave. Until then, it may be waiting for any
+            // object.
             None => self.results.is_empty(),
         };
 

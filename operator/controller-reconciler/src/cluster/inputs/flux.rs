@@ -89,6 +89,7 @@ impl FluxSources {
         let artifact = match api.get_opt(&source.name).await {
             Ok(Some(object)) => parse_artifact(&object.data, object.metadata.generation),
             Ok(None) => Err("does not exist. Reconciliation resumes when it is created".to_owned()),
+            // `get_opt` returns `None` for a missing object, so this 404 means that the kind itself is gone.
             Err(kube::Error::Api(status)) if status.code == 404 => {
                 self.invalidate(source.kind);
                 return Ok(Err(not_installed()));
@@ -125,7 +126,8 @@ fn parse_artifact(object: &serde_json::Value, generation: Option<i64>) -> Result
             .ok_or_else(|| format!("has no status.artifact.{name}"))
     };
 
-    // An ExternalArtifact has no `status.observedGeneration`, and a suspended source is meant to keep its artifact.
+    // The artifact is outdated if Flux has not observed the source's latest spec. There are two exceptions: an
+    // ExternalArtifact has no `status.observedGeneration`, and a suspended source is meant to retain its artifact.
     let generations = status["observedGeneration"].as_i64().zip(generation);
     let is_behind = generations.is_some_and(|(observed, current)| observed < current);
     let is_for_earlier_spec = is_behind && object["spec"]["suspend"] != true;

@@ -30,7 +30,8 @@ pub(crate) fn mode(spec: &WorkspaceSpec) -> DriftMode {
         .unwrap_or_default()
 }
 
-/// What drift means for the Workspace's pending plan. `inputs` is `None` if they were not read.
+/// Decides whether the pending plan may revert its drift automatically, and updates `status.syncedInputs` and
+/// `status.syncedEdits`. `inputs` is `None` if the inputs were not read.
 pub(crate) fn correction(
     spec: &WorkspaceSpec,
     status: &mut WorkspaceStatus,
@@ -43,7 +44,8 @@ pub(crate) fn correction(
         return Correction::Allowed;
     };
 
-    // A restored Workspace does not know its last inputs.
+    // A Workspace that was restored from a backup has no `syncedInputs`. Assume that the plan's inputs were in sync, so
+    // that nothing counts as an edit.
     let synced_inputs = status
         .synced_inputs
         .clone()
@@ -61,7 +63,8 @@ fn track_synced_edits(status: &mut WorkspaceStatus, inputs: Option<&ResolvedInpu
         return;
     };
 
-    // After an Operation or a deferral, changes remain although nothing is edited.
+    // `synced` is empty after a plan that deferred changes or invoked actions, and has the prefix after an Operation.
+    // Further changes are then expected without any edit. Clearing the digest makes them count as edits, not as drift.
     if synced.is_empty() || synced.starts_with(OPERATION_PREFIX) {
         status.synced_edits = None;
     } else if let Some(inputs) = inputs
@@ -98,8 +101,8 @@ pub(crate) fn correction_of(spec: &WorkspaceSpec, plan: PendingPlan<'_>, has_edi
         return Correction::Allowed;
     }
 
-    // The plan has other changes besides the drift. They do not prove that a user has edited anything, because
-    // `plantimestamp()` also causes changes. So the inputs must have changed too.
+    // The plan has other changes in addition to the drift. Those changes do not prove that a user has edited anything,
+    // because `plantimestamp()` also causes changes. The plan counts as edited only if the inputs have changed too.
     let is_edited = drift.accompanies_edit && has_edits;
     if is_only_reported && !is_edited {
         Correction::NeedsApproval
@@ -127,7 +130,7 @@ pub(crate) fn reset_overdue(status: &mut WorkspaceStatus, now: Timestamp) {
     }
 }
 
-/// Keeps `status.nextRunAt` consistent with the current inputs and `spec.interval`.
+/// Keeps `status.nextRunAt` consistent with `spec.interval` and with `inputs`, the digest of the current inputs.
 pub(crate) fn reschedule(
     status: &mut WorkspaceStatus,
     spec: &WorkspaceSpec,
@@ -137,7 +140,8 @@ pub(crate) fn reschedule(
 ) {
     let Some(plan) = &status.plan else { return };
 
-    // An edit that failed has been reverted, so the earlier plan is valid again.
+    // The last failure had other inputs, and the current inputs are those of the plan again. A user has thus reverted
+    // the edit that failed, so the failure's backoff ends now.
     if let Some(failure) = &status.last_failure
         && plan.basis.inputs == inputs
         && !failure.inputs.is_empty()
@@ -152,10 +156,14 @@ pub(crate) fn reschedule(
         return;
     }
 
-    let latest = status_time_after(now, schedule.interval);
+    let latest_allowed = status_time_after(now, schedule.interval);
     if mode(spec) == DriftMode::Disabled && plan.deferred.is_empty() {
         status.next_run_at = None;
-    } else if status.next_run_at.as_ref().is_none_or(|due| due.0 > latest.0) {
+    } else if status
+        .next_run_at
+        .as_ref()
+        .is_none_or(|due| due.0 > latest_allowed.0)
+    {
         status.next_run_at = Some(status_time_after(now, schedule.until_check(now)));
     }
 }

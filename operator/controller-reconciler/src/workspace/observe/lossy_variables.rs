@@ -1,4 +1,5 @@
-//! Finds the variables that an Argo CD action would change. Pure.
+//! Finds the variables that an Argo CD action would corrupt. An *action* is a Lua script that edits the Workspace.
+//! Pure.
 //!
 //! Argo CD converts the object to Lua and back, which drops every `null` and turns `{}` in a list into `[]`. The
 //! action's script cannot detect that loss, so the operator reports it in the condition `ActionsUnsafe`. Only variables
@@ -10,7 +11,7 @@ use ashlar_api::WorkspaceSpec;
 use ashlar_controller_model::reporting::message::join_truncated;
 use serde_json::{Map, Value};
 
-/// A message that names those variables, if there are any.
+/// Returns a message that names the variables that an action would corrupt, or `None` if there are none.
 pub(crate) fn describe(spec: &WorkspaceSpec) -> Option<String> {
     let of_previews = spec.pull_requests.iter().flat_map(|previews| &previews.variables);
     let variables = spec.variables.iter().chain(of_previews);

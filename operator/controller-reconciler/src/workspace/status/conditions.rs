@@ -58,7 +58,8 @@ impl Status {
     }
 }
 
-/// An edit of a list of conditions. One that ends with its earlier status keeps its `lastTransitionTime`.
+/// An edit of a list of conditions. If a condition has the same status as before the edit, it retains its
+/// `lastTransitionTime`, even if it was removed or changed in between.
 pub(crate) struct Conditions<'a> {
     before: &'a [Condition],
     current: Vec<Condition>,
@@ -143,7 +144,10 @@ impl<'a> Conditions<'a> {
         self.set(STALLED, Status::True, reason, message);
     }
 
-    /// Shows the record of a suspension. The condition remains afterwards, so that the state's record is inherited only once.
+    /// Sets the condition `Suspended`. `record` says who suspended the Workspace and why, and is `None` after a resume.
+    ///
+    /// A new Workspace inherits the suspension that is stored with its state. After a resume, the condition remains as
+    /// `False`, so that the Workspace does not inherit that suspension again.
     pub(crate) fn suspended(&mut self, record: Option<&str>) {
         match record {
             Some(record) => self.set(SUSPENDED, Status::True, Reason::Suspended, record),
@@ -156,8 +160,8 @@ impl<'a> Conditions<'a> {
 
     /// Sets the condition `ActionsUnsafe`, or removes it if there is no message.
     ///
-    /// Call this whenever `status.observedGeneration` is set, because the Argo CD actions then rely on the condition's
-    /// absence.
+    /// Call this whenever `status.observedGeneration` is set. Once the generation is observed, the Argo CD actions take
+    /// the absence of the condition to mean that they can edit the Workspace without corrupting a variable.
     pub(crate) fn actions_unsafe(&mut self, message: Option<&str>) {
         match message {
             Some(message) => self.set(ACTIONS_UNSAFE, Status::True, Reason::LossyVariables, message),

@@ -78,6 +78,7 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
     mailbox.claim().await?;
     executor.start(request, keys).await?;
 
+    // This future never completes. After a signal has stopped the run, the mailbox must still report its result.
     let stop_on_signal = async {
         drop(shutdown.wait_for(|requested| *requested).await);
         executor.drain(args.shutdown_period()).await;
@@ -129,7 +130,7 @@ async fn resources(
         .with_owner(args.processes.bounds().user);
     let presence = Presence::of_job(&request.info.job_name());
     let settings = LocalSettings::new(args, work)?;
-    // A Job has no cache.
+    // Unlike the operator, a Job has no cache of API objects, so the plain client takes the cached one's place.
     let cached_client = client.clone();
     let mut resources = settings.into_resources(client.clone(), cached_client, presence, credentials);
 
@@ -138,6 +139,7 @@ async fn resources(
         resources.runner.provisioners.programs = LocalExecPolicy::Allowed;
     }
 
+    // The Pod runs as the Workspace's ServiceAccount, so this client uses the Pod's own token instead of impersonation.
     if request.settings.service_account.is_some() {
         let user = json!({"tokenFile": tokens.join(token_file(&ServiceAccountToken::default()))});
         let text = kubeconfig(&cluster_entry(config), client.default_namespace(), &user);

@@ -1,8 +1,9 @@
 //! The endpoint from which Jobs receive the operator's providers and schemas, and its client.
 //!
-//! A Job's Secret has a *ticket*, which consists of *claims* about the run and a key that the operator derives from them.
-//! A connection carries one request. The Job sends the claims, and from then on every message has a MAC
-//! under the ticket's key. A package's files follow its manifest as raw bytes, which the Job verifies.
+//! A Job's Secret has a *ticket*, which consists of *claims* about the run and a key that the operator derives from
+//! them. A connection carries one request. The Job first sends the claims, from which the operator derives the key
+//! again. From then on, every message has a MAC under that key. For a provider package, the operator sends a manifest
+//! of its files, and then the files as raw bytes, which the Job verifies.
 //!
 //! The protocol is not HTTP or TLS, so that the kernel can send a gigabyte from the page cache without the operator
 //! reading or encrypting it. The operator never starts a provider for a Job, and never decodes a Job's schema.
@@ -50,7 +51,7 @@ pub(super) async fn start(
     let tickets = TicketIssuer {
         host: host.clone(),
         port: listener.local_addr()?.port(),
-        // This is not a valid UID, so no Workspace has the same key.
+        // `provider-cache` is not a valid UID, so no Workspace has the same key.
         key: *key.workspace("provider-cache").hash_key(),
     };
     let server = CacheServer {

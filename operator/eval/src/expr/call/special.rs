@@ -97,17 +97,18 @@ impl FormCall<'_> {
         }
     }
 
-    /// Evaluates an argument of `try` or `can`. The inner `Err` has the errors that those functions may catch. If the
-    /// argument fails and it read a file that changed after planning, its errors must not be caught: they are added to
-    /// `diags`, and the outer `Err` is returned.
+    /// Evaluates an argument of `try` or `can`. The inner `Err` has the errors that those functions may catch.
+    ///
+    /// They must not catch the failure of an argument that read a file which changed after planning, because the
+    /// fallback was not planned. Such errors are added to `diags`, and the outer `Err` is returned.
     fn attempt(&self, arg: &LazyArg<'_>, diags: &mut Diags) -> Result<Result<Value, Diags>, FormError> {
-        let changed = self.eval.file_calls.changed.get();
+        let changed_before = self.eval.file_calls.changed.get();
         let mut errors = Diags::new();
         let value = self.evaluate_arg(arg, &mut errors);
 
         if !errors.has_errors() {
             Ok(Ok(value))
-        } else if self.eval.file_calls.changed.get() == changed {
+        } else if self.eval.file_calls.changed.get() == changed_before {
             Ok(Err(errors))
         } else {
             diags.extend(errors);
@@ -134,6 +135,7 @@ impl FormCall<'_> {
         match self.first_success(diags)? {
             Attempts::Succeeded(value) => Ok(value),
             Attempts::Undecided { untried } => {
+                // The apply may evaluate these arguments. Read their files now, so that it can detect a changed file.
                 for arg in untried {
                     if let LazyArg::Unevaluated(expr) = arg {
                         self.eval.read_early(expr, self.frame);

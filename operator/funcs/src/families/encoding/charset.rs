@@ -173,8 +173,8 @@ impl Charset {
     }
 }
 
-/// Excludes the mappings that WHATWG adds to the IANA encodings: control characters, private use characters, and
-/// look-alikes in Japanese encodings.
+/// Whether the IANA definition of `encoding` also has `c`. The WHATWG definitions add control characters, private use
+/// characters, and look-alikes in Japanese encodings.
 fn is_iana_character(encoding: &'static encoding_rs::Encoding, c: char) -> bool {
     match c {
         '\u{80}'..='\u{9f}' => !encoding.is_single_byte(),

@@ -96,7 +96,8 @@ impl PlanWalk<'_, '_> {
             Ok(schema) => schema,
             Err(errors) => return Visit::new(Err(errors), records),
         };
-        // A `removed` block takes precedence over `destroy = false` in the state.
+        // `None` if no `removed` block applies. Otherwise that block decides whether the objects are destroyed or
+        // forgotten, even if the state records `destroy = false`.
         let removed_block_destroys = match configured.config() {
             None => self.removed.destroys(address),
             Some(_) => None,
@@ -116,6 +117,8 @@ impl PlanWalk<'_, '_> {
 
                 let skipped = SkippedDestroy::of(self.engine, configured.config(), object);
                 let forgets = removed_block_destroys.map_or(skipped.is_some(), |destroys| !destroys);
+                // Only OpenTofu reports a reason for `destroy = false`. Otherwise the reason says why the instance is
+                // no longer configured, which does not apply to a deposed object.
                 let reason = match skipped {
                     Some(SkippedDestroy { reason: Some(reason) }) if forgets => Some(reason),
                     _ if deposed.is_none() => Some(self.delete_reason(configured, &address)),
@@ -148,7 +151,8 @@ impl PlanWalk<'_, '_> {
                 .any(|node| matches!(node, Node::Close(_)))
     }
 
-    /// Lists the selected objects that are orphaned or deposed, and defers the instances if their keys are unknown.
+    /// Lists the orphaned and deposed objects that targeting selects. If the resource's instance keys are unknown, this
+    /// also marks its stored instances as deferred to a later plan.
     fn objects_to_remove<'s>(
         &self,
         address: &AbsResource,
@@ -232,8 +236,8 @@ impl PlanWalk<'_, '_> {
 
         let module = engine.values.instance(&address.resource.module);
         let repetition = expansion.repetition(&address.key);
-        // A provider key can be evaluated only for an instance that is still configured, such as that of a deposed
-        // object.
+        // The key in `provider = aws.name[KEY]` can be evaluated only for an instance that is still configured. That is
+        // the case when only a deposed object of the instance is removed.
         let scope = match module.as_deref() {
             Some(module) if expansion.contains(&address.key) => Some((module, &repetition)),
             _ => None,

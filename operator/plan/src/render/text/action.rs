@@ -12,11 +12,15 @@ use super::{
 };
 use crate::{Action, Caller, Change, Invocation, Plan, Schemas, render::show::action_schema_of};
 
-/// Identifies a group of triggered actions. Groups sort in the order in which they run.
+/// Identifies the triggered actions that run at the same point of a change, and so share a title. The keys sort in the
+/// order in which the groups run.
+///
+/// A replacement has two *parts*: the destruction and the creation. Any other change has one.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct GroupKey {
-    /// Whether the group belongs to the half of a replacement that runs last.
+    /// Whether the group belongs to the part of a replacement that runs last.
     is_second_part: bool,
+    /// Whether the actions run after their part, rather than before it.
     is_after: bool,
     /// The name of the part of the change, for the title.
     part: &'static str,
@@ -24,6 +28,8 @@ struct GroupKey {
 
 impl GroupKey {
     fn of(caller: &Caller, change: &Change) -> Self {
+        // `on_failure` is set exactly if the actions run as part of each object's change. Otherwise they run before or
+        // after the changes of the whole resource, so the title does not name the creation.
         let part = if caller.is_destroyed() {
             "destruction"
         } else if caller.on_failure.is_some() && change.action.is_replace() {

@@ -1,8 +1,9 @@
-//! Determines whether the output of a tracked script consists only of words that the repository already shows.
+//! Determines whether the output of a committed script consists only of words that the repository already shows.
 //!
-//! The output of `run_cmd` is normally left out of the Workspace, because it may be a secret. However, a script often
-//! only derives a name such as `prod-network` from the unit's path. If committed files or that path already have every
-//! word of a value, `Unit::get` treats it as safe to print.
+//! The output of Terragrunt's `run_cmd` is normally left out of the Workspace, because it may be a secret. However, a
+//! script often only derives a name such as `prod-network` from the path of the *unit*, the directory with the
+//! `terragrunt.hcl`. If committed files or that path already have every word of a value, `Unit::get` treats the value
+//! as safe to print.
 
 use std::{collections::BTreeSet, path::PathBuf};
 

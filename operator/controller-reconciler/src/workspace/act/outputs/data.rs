@@ -98,8 +98,10 @@ fn text(value: &Value) -> Option<String> {
     Some(escape_for_hcl(&String::from_utf8(encoded).ok()?))
 }
 
-/// Escapes JSON so that a variable can also read it as HCL, in which `${` and `%{` start a template, and `\b` and `\f`
-/// are invalid. Unicode escapes mean the same in both languages.
+/// Escapes JSON so that it is also valid HCL with the same value, because a variable may read it as HCL.
+///
+/// In HCL, `${` and `%{` start a template, and `\b` and `\f` are invalid. They are replaced using Unicode escapes,
+/// which mean the same in both languages.
 fn escape_for_hcl(json: &str) -> String {
     // Splitting at escaped backslashes keeps the `b` in `\\b` from being read as an escape.
     let parts: Vec<_> = json

@@ -24,8 +24,10 @@ use crate::run::{
     transfer::backend_check::BackendCheck,
 };
 
-/// Whether both plans have the same provider versions and preserve the same drift, and `pending` was created with
-/// knowledge of the state that the module's backend has now.
+/// Whether both plans have the same provider versions, and leave the same drifted attributes unreverted.
+///
+/// If another writer has changed the state in the module's backend, `pending` must also have been created for that
+/// version of the state.
 pub(super) fn has_same_settings(
     session: &RunSession,
     pending: &StoredPlan,
@@ -46,7 +48,10 @@ pub(super) fn has_outdated_provider_inputs(pending: &Plan, created: &Created) ->
     reads.observe(&pending.prior_state) != reads.observe(&created.plan.prior_state)
 }
 
-/// Whether only the time and values that differ at every read distinguish the new plan from `pending`.
+/// Whether the new plan differs from `pending` only in its time, and in values that differ at every read.
+///
+/// `bound` has the provider settings that an approval of the new plan would bind, such as hosts and accounts. `further`
+/// reads data sources again, to find the values that differ at every read.
 pub(super) async fn is_equivalent(
     session: &RunSession,
     pending: &StoredPlan,
@@ -76,7 +81,8 @@ pub(super) async fn is_equivalent(
         return Ok(true);
     }
 
-    // An argument can depend on the plan's own time, so evaluate the arguments as the apply of `pending` would.
+    // The settings differ, but perhaps only because a provider's argument uses `plantimestamp()`. Evaluate the
+    // arguments as the apply of `pending` would, and compare them with the settings that `pending` binds.
     let subject = PlanWithFiles {
         plan: &pending.plan,
         bundle: &pending.bundle,
@@ -91,7 +97,8 @@ pub(super) async fn is_equivalent(
     }))
 }
 
-/// Whether both plans found the same objects among those that either would change or record.
+/// Whether the refreshes of both plans found the same values for each object that either plan changes, and found the
+/// same objects to be deleted. A refresh-only plan records every managed object, so all of them are compared.
 fn has_same_changed_objects(one: &Plan, other: &Plan) -> bool {
     if one.options.mode == ashlar_plan::Mode::RefreshOnly {
         return one.found_same_objects(other, Mode::Managed);
@@ -134,8 +141,8 @@ pub(super) async fn is_equivalent_as_released(
         return Ok(true);
     }
 
-    // A data source differs. A second plan shows whether it has really changed, or is different every time. Only in the
-    // second case does the pending plan remain valid.
+    // A data source differs between the plans, so plan once more. If a data source differs again, it is different at
+    // every read, and the pending plan remains valid. Otherwise it has really changed.
     let variant = Variant {
         preserved: created.preserved.clone(),
         ..Variant::default()

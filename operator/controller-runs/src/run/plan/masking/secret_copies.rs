@@ -46,7 +46,8 @@ pub fn mark_secret_copies(plan: &mut Plan, redactor: &Redactor) {
 #[derive(Default)]
 struct RunSecrets {
     redactor: Redactor,
-    /// The keys of each sensitive map. A map with the same keys and a secret value is a copy.
+    /// The keys of each sensitive map. Another map counts as a copy if it has the same keys and contains a sensitive
+    /// value. The copy is masked as a whole, which also hides its keys.
     key_sets: BTreeSet<Vec<Arc<str>>>,
 }
 
@@ -68,8 +69,8 @@ fn sensitive_key_sets(plan: &Plan) -> BTreeSet<Vec<Arc<str>>> {
     key_sets
 }
 
-/// The secret in the `store` block of a `terraform_data` object, if it has one. There, the write-only input has the mark,
-/// but the output has the value.
+/// The secret in the `store` block of a `terraform_data` object, if it has one. That block separates the mark from the
+/// value: the write-only `input` has the sensitive mark, and `output` has the value.
 fn stored_secret(object: &Value) -> Option<Value> {
     let store = object.attr("store")?;
     let is_secret = store.attr("input")?.marks().contains(Mark::Sensitive);
@@ -89,7 +90,8 @@ struct Secrets<'a> {
     known: &'a RunSecrets,
     /// The strings inside `values`.
     strings: Redactor,
-    /// Compared as a whole, which also covers short values and map keys.
+    /// The resource's sensitive values. They are compared as a whole, which also finds the copies of short values and
+    /// of map keys.
     values: Vec<Value>,
 }
 
@@ -135,7 +137,7 @@ impl<'a> Secrets<'a> {
             let contains_secret = match value.data() {
                 Data::String(text) => self.occur_in(text),
                 Data::Number(number) => self.occur_in(&number.to_string()),
-                // The attribute names of a resource come from its schema.
+                // The root is skipped, because its keys are attribute names from the schema, and so are not secret.
                 Data::Map(_, entries) | Data::Object(entries) if !path.is_root() => {
                     let is_copy = value.marks_deep().contains(Mark::Sensitive)
                         && keys(&value).is_some_and(|keys| self.known.key_sets.contains(&keys));

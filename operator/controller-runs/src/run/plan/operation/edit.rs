@@ -20,7 +20,8 @@ pub(super) enum Source {
 pub(super) struct Edit {
     pub(super) state: State,
     pub(super) changes: Vec<(ResourceInstance, Effect)>,
-    /// The addresses of the uncertain changes that are resolved.
+    /// The addresses of the uncertain changes that the Operation resolves. A change is *uncertain* if an apply started
+    /// it but recorded no outcome.
     pub(super) resolves: Vec<String>,
 }
 
@@ -64,7 +65,7 @@ pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) ->
             let from = parse("address", &spec.address)?;
             let to = parse("destination", &spec.destination)?;
             edit::relocate(&mut state, &from, &to).map_err(failed)?;
-            // A move preserves the order of the instances.
+            // A move preserves the order of the instances, so the new and the old addresses pair up by position.
             let moves = only_in(&state, before).zip(only_in(before, &state));
             moves.map(|(to, from)| (to, Effect::Move(from))).collect()
         }
@@ -145,8 +146,10 @@ fn only_in<'a>(state: &'a State, other: &'a State) -> impl Iterator<Item = Resou
     instances(state).filter(|address| other.instance(address).is_none())
 }
 
-/// The changes from replacing the state `before` with `after`. An address whose objects get other IDs counts as both
-/// forgotten and imported, so that policies see it.
+/// The changes from replacing the state `before` with `after`.
+///
+/// If the object at an address has another ID afterwards, it is a different object. The address then counts as both
+/// forgotten and imported, so that policies for either effect apply.
 fn differences(before: &State, after: &State) -> Vec<(ResourceInstance, Effect)> {
     let addresses = instances(before).chain(instances(after));
     let addresses: BTreeSet<_> = addresses

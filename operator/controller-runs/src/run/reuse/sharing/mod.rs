@@ -1,10 +1,12 @@
-//! Decides which periodic checks share provider processes, and gives each group of them its directories.
+//! Decides which drift checks share provider processes, and creates the directories that they share. In this module, a
+//! *check* is always a drift check.
 //!
-//! Workspaces form a group only if their providers would receive the same identity and environment. Within a group, the
-//! pool also compares each provider's binary and configuration.
+//! Workspaces form a *group* only if their providers would receive the same identity and environment. Within a group,
+//! the pool of provider processes also compares each provider's binary and configuration.
 //!
-//! A check first plans with the processes of its group. Unless that plan is empty, it is discarded and the check plans as
-//! usual. "Nothing changed" is thus the only conclusion that is drawn from a process that other Workspaces have used.
+//! A check first plans with the processes of its group. If that plan has changes, the check discards it and plans again
+//! without sharing. "Nothing changed" is thus the only conclusion that is drawn from a process that other Workspaces
+//! have used.
 
 mod eligibility;
 
@@ -56,14 +58,14 @@ pub(in crate::run) struct Group {
     files: Arc<tokio::sync::Mutex<()>>,
 }
 
-/// What the running checks of a group hold together. The credential files are removed when the last one ends.
+/// The credential files that the running checks of a group share. The files are removed when the last check ends.
 pub(in crate::run) struct Membership {
     pub(in crate::run) credentials: Credentials,
     _files: OwnedMutexGuard<()>,
     pub(in crate::run) group: Arc<Group>,
 }
 
-/// What a group's files are created with.
+/// The services that create a group's directories and credential files.
 #[derive(Clone, Copy)]
 pub(in crate::run) struct Resources<'a> {
     pub(in crate::run) client: &'a Client,
@@ -87,7 +89,8 @@ impl Identity<'_> {
             providers,
             ..
         } = self.inputs;
-        // `CREDENTIALS_VERSION` is a hash of the other parts under each Workspace's own key, so no two would be equal.
+        // `CREDENTIALS_VERSION` is omitted. It is a hash of the other parts under each Workspace's own key, so it would
+        // give every Workspace a group of its own.
         let env = env.iter().filter(|variable| variable.name != CREDENTIALS_VERSION);
         let env: Vec<_> = env.map(|variable| (&variable.name, &variable.value)).collect();
 
@@ -108,7 +111,8 @@ impl Identity<'_> {
 impl Sharing {
     /// Joins the running checks with the same identity. Returns `None` if the group's files cannot be written.
     ///
-    /// A group from before `earliest_start` is replaced. Its checks finish, and its processes then expire.
+    /// A group that was created before `earliest_start` is replaced, because the caches of its processes may be
+    /// outdated. The old group's checks finish, and its processes then expire.
     pub(in crate::run) async fn join(
         &self,
         resources: Resources<'_>,
@@ -151,7 +155,7 @@ impl Sharing {
             return Some(group);
         }
 
-        // No namespace or Workspace UID starts with a dot.
+        // The name cannot clash with the directories of Workspaces, because no namespace or UID starts with a dot.
         let name = format!(".shared-{}", self.next.fetch_add(1, Ordering::Relaxed));
         let directory = resources
             .workdirs

@@ -13,7 +13,8 @@ use serde_json::{Value as Json, json};
 use super::super::tree;
 
 pub(super) fn expression(expr: &Expr) -> Json {
-    // Errors are ignored. A failing subexpression is unknown, and the result can be known without it.
+    // Errors are ignored, because a failing subexpression evaluates to an unknown value. The whole expression still has
+    // a constant value if it does not need that subexpression.
     let (value, _) = evaluate_constant(expr);
     let (references, _) = references(expr);
     expression_json(&value, &references)
@@ -76,7 +77,8 @@ pub(super) fn subject(reference: &Reference<'_>) -> String {
     subject_segments(reference).concat()
 }
 
-/// Splits an address after each prefix that the JSON lists in `references`. A missing key becomes an empty segment.
+/// Splits the address of the referenced object into segments, such as `aws_instance.web` and `[0]`. The JSON lists one
+/// prefix for each segment in `references`. A missing instance key becomes an empty segment.
 fn subject_segments(reference: &Reference<'_>) -> Vec<String> {
     let key = reference.key.to_string();
     match &reference.subject {
