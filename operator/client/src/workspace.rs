@@ -18,7 +18,7 @@ use crate::{
     user::current_user,
 };
 
-/// The field manager of every write but a handover or a suspension.
+/// The field manager of every write, except for a suspension and a *handover*, which ends a deletion without a destroy.
 pub const FIELD_MANAGER: &str = "kubectl-ashlar";
 /// The managers of a handover and a suspension have their own names, because Flux removes the fields of every manager
 /// whose name starts with `kubectl`.

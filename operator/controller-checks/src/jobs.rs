@@ -1,18 +1,18 @@
 //! Starts, observes and deletes the Jobs of attempts, within the limit on concurrent checks.
 //!
+//! An *attempt* is one execution of a PlanPolicy rule's check, and `checker` calls [`Jobs::advance`] until it has
+//! ended. The Pod examines the *export*, which is the masked plan. The attempt's Secret holds the rule's files and
+//! variables, and a single-use *ticket* with which the Pod fetches the export.
+//!
 //! The limit applies to all replicas together, and they share no lock. A Job is therefore started in two steps:
 //!
 //! 1. The replica creates the Job, which *claims* a slot. Its Pod cannot start yet, because the attempt's Secret is missing.
 //! 2. The replica lists all Jobs, and creates the Secret only if they are within the limit. Of two concurrent claims, at least
 //!    one sees the other.
 //!
-//! If the claims exceed the limit, they are *contested*: the later ones withdraw by deleting their Jobs, and the
-//! earlier ones list again in a later call. An earlier claim cannot start immediately, because its rival may have
-//! listed the Jobs before this claim existed.
-//!
-//! An *attempt* is one execution of a PlanPolicy rule's check, and `checker` calls [`Jobs::advance`] until it has
-//! ended. Its Secret holds the rule's files and variables, and a single-use *ticket* with which the Pod fetches the
-//! plan.
+//! If the claims exceed the limit, they are *contested*. The later claims withdraw by deleting their Jobs. The earlier
+//! claims wait, and list the Jobs again in a later call. An earlier claim cannot start immediately: a rival may have
+//! listed the Jobs before that claim existed, and may therefore be running already.
 
 use std::sync::Arc;
 
@@ -45,7 +45,7 @@ use crate::{
 const SHORT_POLL: SignedDuration = SignedDuration::from_secs(2);
 /// The polling interval while a watch would report the next change. It only matters if that watch fails.
 const LONG_POLL: SignedDuration = SignedDuration::from_secs(30);
-/// When a claim looks again whether its rivals have withdrawn.
+/// The interval at which a contested claim checks whether its rivals have withdrawn.
 const CLAIM_POLL: SignedDuration = SignedDuration::from_millis(500);
 /// A claim that is still contested at this age withdraws, because the wait counts against the check's timeout.
 const CLAIM_TIMEOUT: SignedDuration = SignedDuration::from_secs(5);
@@ -74,7 +74,7 @@ impl From<AttemptState> for AttemptReport {
     fn from(state: AttemptState) -> Self {
         let poll_after = match state {
             AttemptState::Queued | AttemptState::ExportMissing => LONG_POLL,
-            // The call after the end of an attempt deletes its Job.
+            // Poll soon after an attempt has ended too, because the next call deletes its Job.
             AttemptState::Running(_) | AttemptState::Unknown | AttemptState::Ended(_) => SHORT_POLL,
         };
         Self {
@@ -141,7 +141,7 @@ impl Jobs {
             return Ok(report);
         }
 
-        // A queued attempt has no Job, unless the watch shows one.
+        // For a queued attempt, trust the watch if it shows no Job. That saves a request to the API server.
         let is_queued = self.queue.lock().contains(attempt.name);
         if is_queued && self.jobs.get(attempt.name, Read::Cached).await?.is_none() {
             return self.claim(attempt).await;
@@ -293,8 +293,8 @@ impl Jobs {
         api.create(&post_params(), &secret).await.map(drop)
     }
 
-    /// Stops the attempts of a scope, except those in `names`. If this fails, the deadline and the TTL of
-    /// the Jobs remove them later.
+    /// Stops the attempts of a *scope*, which is a Workspace or one of its previews, except those in `names`. If this
+    /// fails, the deadline and the TTL of the Jobs remove them later.
     pub(crate) async fn retain(&self, scope_id: &str, names: &[String], read: Read) -> kube::Result<()> {
         self.queue.lock().retain(scope_id, names);
 
@@ -313,10 +313,11 @@ impl Jobs {
         Ok(())
     }
 
-    /// The Workspaces for which a slot has become free.
+    /// Offers the free slots to queued attempts. Returns the namespace and name of each Workspace that must be
+    /// reconciled to take its slot.
     pub(crate) async fn offer_slots(&self) -> kube::Result<Vec<(String, String)>> {
-        // While the watches are not synchronized, each tick would send requests to the API server. No slots are offered
-        // then, and waiting checks advance when their timers fire.
+        // This function is called periodically. Without synchronized watches, each call would send requests to the API
+        // server. No slots are offered then, and waiting checks advance when their timers fire.
         if self.queue.lock().is_empty() || !self.jobs.is_synchronized() || !self.pods.is_synchronized() {
             return Ok(Vec::new());
         }
@@ -361,7 +362,8 @@ impl Jobs {
     }
 }
 
-/// Whether a claim gets a slot once the later claims have withdrawn. All replicas order the Jobs in the same way.
+/// Whether a contested claim should wait instead of withdrawing. It waits if it would get a slot once the later claims
+/// have withdrawn, and is younger than `CLAIM_TIMEOUT`. All replicas order the Jobs in the same way.
 fn keeps_contested_claim(claim: &Job, active: &[Arc<Job>], limit: usize, now: Timestamp) -> bool {
     let position = |job: &Job| (verdict::created_at(job), job.name_any());
     let earlier = active.iter().filter(|job| position(job) < position(claim));

@@ -1,4 +1,5 @@
-//! The variables of an expression, built from a plan in the JSON format of `terraform show -json`.
+//! The variables that a PlanPolicy rule's CEL expression can read, built from a plan in the JSON format of `terraform
+//! show -json`.
 
 use std::collections::BTreeSet;
 
@@ -123,7 +124,8 @@ impl Change {
             return None;
         }
 
-        // Mask a value both before and after the change if either is sensitive, because they are often equal.
+        // If an attribute is sensitive either before or after the change, mask both of its values, because they are
+        // often equal.
         let sensitive = [&change["before_sensitive"], &change["after_sensitive"]];
         let unknown = &change["after_unknown"];
         let before = attributes("change.before", &change["before"], &Json::Null, sensitive);

@@ -9,7 +9,7 @@ use croner::{
 };
 use jiff::{Timestamp, Zoned, tz::TimeZone};
 
-/// How many consecutive closures are followed in the search for the next opening, which may not exist.
+/// The search for the next opening gives up after this many consecutive closures, because the windows may never open.
 const MAX_STEPS: usize = 64;
 
 /// A period in which the apply windows are closed, so that no apply may start.
@@ -111,7 +111,8 @@ fn next_opening(windows: &[Window<'_>], first: &Window<'_>, mut time: Timestamp)
     None
 }
 
-/// If no apply may start at `time`, returns the active `Deny` window and its end, or else the next `Allow` window and its start.
+/// Returns `None` if an apply may start at `time`. Otherwise, returns the active `Deny` window and its end. If no
+/// `Deny` window is active, returns the next `Allow` window and its start.
 fn closed_until<'w, 'a>(windows: &'w [Window<'a>], time: Timestamp) -> Option<(&'w Window<'a>, Timestamp)> {
     let of_kind = |kind| windows.iter().filter(move |window| window.spec.kind == kind);
     let denied = of_kind(WindowKind::Deny).find_map(|window| Some((window, window.active_until(time)?)));

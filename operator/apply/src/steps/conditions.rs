@@ -15,13 +15,14 @@ use ashlar_value::Value;
 use super::context::{ApplyContext, StepResult, step_result};
 
 impl ApplyContext<'_> {
-    /// Evaluates a `check` block in all instances of its module, unless the read of its data source has failed.
+    /// Evaluates a `check` block in all instances of its module. If the read of the block's data source has failed, the
+    /// check retains that failure.
     pub(super) fn evaluate_check_block(&self, module: &Module, name: &Arc<str>) -> Diags {
         let mut diags = Diags::new();
         for instance in &*self.engine.values.instances(module) {
             let address = check_blocks::address(instance, name);
-            let data = self.checks.lock().get(&address).cloned();
-            let failed = data.filter(|check| check.status == CheckStatus::Fail);
+            let recorded = self.checks.lock().get(&address).cloned();
+            let failed = recorded.filter(|check| check.status == CheckStatus::Fail);
             let (check, check_diags) = check_blocks::evaluate(instance, name, failed.as_ref());
             if !self.is_based_on_failed_read(&address, &check) {
                 self.checks.lock().insert(address, check);
@@ -31,11 +32,12 @@ impl ApplyContext<'_> {
         diags
     }
 
-    /// Whether the assertions saw the null attributes of a data source that a refresh-only plan could not read.
+    /// Whether `result` must be discarded, because a refresh-only plan failed to read the check's data source.
     ///
-    /// A refresh-only apply does not repeat the read, and the stored plan does not record why a check failed. The cause
-    /// can be inferred: an assertion that failed in the plan fails again on the same state, so a planned failure that
-    /// `result` lacks must have come from the read.
+    /// A refresh-only apply does not repeat the read, so the assertions see only null attributes. The stored plan does
+    /// not record why a check failed, but the cause can be inferred. An assertion that failed in the plan fails again
+    /// on the same state. If the plan has a failure that `result` lacks, that failure must therefore have come from the
+    /// read.
     fn is_based_on_failed_read(&self, address: &str, result: &Check) -> bool {
         let is_missing = |problem: &String| !result.problems.contains(problem);
         let planned = self.plan.checks.get(address);
@@ -58,8 +60,8 @@ impl ApplyContext<'_> {
 
     /// Evaluates the postconditions of an instance whose change failed, against the object that the state now has.
     ///
-    /// If the state has no object, `is_absent` decides what `self` is. A reference to it is an error for a `for_each`
-    /// key, or for an index beyond the last stored one. Otherwise `self` is unknown. Behavior reference: Terraform
+    /// If the state has no object, `self` is normally unknown. But a reference to `self` is an error if the instance
+    /// has a `for_each` key, or a `count` index beyond the last one in the state. Behavior reference: Terraform
     /// `evaluate.go`.
     pub(super) fn check_failed_instance(
         &self,

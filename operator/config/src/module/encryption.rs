@@ -1,4 +1,5 @@
-//! Determines what OpenTofu would encrypt, so that Ashlar does not write it in plain text unnoticed.
+//! Determines whether OpenTofu would encrypt states and plans, so that Ashlar does not silently write them in plain
+//! text.
 //!
 //! The settings can contain passphrases, so no diagnostic leaves this module. A setting that cannot be understood
 //! counts as encryption.

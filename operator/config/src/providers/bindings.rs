@@ -24,13 +24,14 @@ struct Binding<'t> {
     declared: bool,
     /// `configuration_aliases` lists the name.
     mandatory: bool,
-    /// The module has a provider block with content.
+    /// The module has a provider block that is not empty.
     configured: bool,
     /// The header of the module's provider block, if that block is empty.
     empty_block: Option<Span>,
     /// The caller's `providers` entry, and the provider that it supplies.
     received: Option<(&'t PassedProvider, Provider)>,
-    /// References that pass this default configuration to child modules.
+    /// The references that forward this configuration to child modules. They are collected only for a name without an
+    /// alias.
     forwarded: Vec<Span>,
 }
 
@@ -40,6 +41,7 @@ pub(super) fn check(tree: &Tree, path: &ModuleAddr, module: &Module) -> Diags {
     let bindings: Vec<_> = collect(tree, path, module).into_iter().collect();
 
     let mut diags = Diags::new();
+    // Each group has the configurations of one local provider name, such as `aws` and `aws.west`.
     for group in bindings.chunk_by(|(a, _), (b, _)| a.name == b.name) {
         for (local, binding) in group {
             let provider = module.source_of(&local.name);
@@ -140,8 +142,9 @@ impl Binding<'_> {
         }
     }
 
-    /// Warns if the module forwards a default configuration that it does not declare, or that it only inherits. `span`
-    /// is the reference that forwards it.
+    /// Warns if the module forwards a default configuration, which is one without an alias, that it does not declare.
+    /// Also warns if the module inherits that configuration implicitly instead of receiving it. `span` is the reference
+    /// that forwards it.
     fn check_forward(
         &self,
         path: &ModuleAddr,

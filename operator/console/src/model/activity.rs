@@ -8,7 +8,7 @@ use super::filter::contains_words;
 
 /// The page covers this many of the newest Runs.
 pub(crate) const MAX_RUNS: usize = 5000;
-/// The value in a URL and the label of each selection.
+/// The options of the page's status filter. Each has a value for the URL, and a label.
 pub(crate) const STATUSES: [(&str, &str); 5] = [
     ("", "All"),
     ("applies", "Applies"),

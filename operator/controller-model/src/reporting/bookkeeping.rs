@@ -1,7 +1,7 @@
 //! The content of a Workspace's `status.internal`: facts that a later reconcile needs, and that no other field has.
 //!
-//! The CRD has no schema for the content, so a new fact needs no new CRD. Any fact can still be missing: an older CRD drops
-//! the whole field, and so does an earlier release. A reader must never take that as permission.
+//! The CRD has no schema for the content, so a new fact needs no new CRD. Any fact can still be missing, because an
+//! older CRD or an earlier release drops the whole field. A reader must never treat a missing fact as permission.
 //!
 //! Add a field with a default for a new fact. Increase the version only if the meaning of a stored fact changes.
 
@@ -16,16 +16,18 @@ const VERSION: u32 = 1;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct Bookkeeping {
-    /// The record of a suspension. `Workspace::recorded_suspension` reads it by this name.
+    /// Who suspended the Workspace, and why. `Workspace::recorded_suspension` reads this field from the JSON, so its
+    /// name must not change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub suspension: Option<String>,
     /// Whether the failure in `status.lastFailure` is that of a destroy whose configuration has `prevent_destroy`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_destroy_prevented: bool,
-    /// The evidence behind the condition `StillDesired`.
+    /// The evidence behind `StillDesired`, which reports that a GitOps tool may still desire the deleted Workspace.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub evidence: Option<RecordedEvidence>,
-    /// The entries of `status.warnings` that remain while a reconcile cannot determine whether they still apply.
+    /// The causes of some entries of `status.warnings`. A reconcile that cannot determine whether such a warning still
+    /// applies retains it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<LastingWarning>,
 }
@@ -34,7 +36,7 @@ pub struct Bookkeeping {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum RecordedEvidence {
-    /// This Workspace looks like the successor of the deleted one, but has another state.
+    /// The named Workspace looks like a replacement for the deleted one, but uses another state.
     Lookalike(ObjectKey),
     Other,
 }
@@ -43,6 +45,7 @@ pub enum RecordedEvidence {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LastingWarning {
+    /// The Workspace's Argo CD Application is missing or unreadable.
     UnreadableApplication,
     /// `spec.outputs.include` has this name, which is not that of an output.
     UnknownOutput(String),
@@ -64,7 +67,7 @@ pub struct MissingOutput {
 }
 
 impl Bookkeeping {
-    /// A field that is absent, malformed or of another version has no facts.
+    /// Reads the facts from `status.internal`. There are none if that field is absent, malformed or of another version.
     pub fn read(status: &WorkspaceStatus) -> Self {
         match &status.internal {
             Some(stored) if stored["version"] == VERSION => Self::deserialize(stored).unwrap_or_default(),

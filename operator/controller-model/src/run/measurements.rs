@@ -1,4 +1,5 @@
-//! What a run measures about itself. It is part of the transcript, so a Job's measurements reach the operator's metrics.
+//! What a run measures about itself. The measurements are part of the *transcript*, the run's timings and log. A Job
+//! sends its transcript to the operator, so its measurements reach the operator's metrics too.
 
 use std::collections::BTreeMap;
 
@@ -17,10 +18,11 @@ pub struct Measurements {
     pub operations: BTreeMap<String, Durations>,
     /// Whether the run took the state lock from a holder that had not released it.
     pub took_over_lock: bool,
-    /// The time from when a periodic check was due until it began.
+    /// The time from when a drift check was due until it began.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check_delay_ms: Option<u64>,
-    /// Whether a drift check's attempt with shared provider processes found no change. `None` if it made no attempt.
+    /// A drift check can first try to plan with shared provider processes. This says whether that attempt found no
+    /// change, and is `None` if there was no such attempt.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shared_check: Option<bool>,
 }
@@ -41,7 +43,8 @@ impl Durations {
         self.total_ms = self.total_ms.saturating_add(elapsed_ms);
     }
 
-    /// Adds the durations of `other`. Those can come from a Job, so each count is limited, and their sum cannot overflow.
+    /// Adds the durations of `other`. Its counts can come from a Job and are not trusted, so each one is capped at
+    /// `u32::MAX`. That prevents an overflow when the counts are summed.
     pub fn merge(&mut self, other: &Self) {
         self.counts.resize(DURATION_BOUNDS.len() + 1, 0);
         for (own, added) in self.counts.iter_mut().zip(&other.counts) {

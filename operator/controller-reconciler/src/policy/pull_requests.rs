@@ -1,12 +1,13 @@
 //! Decides which approvals and reviews of a pull request count for the plan after its merge. Pure.
 //!
-//! They count only for a plan with the digest of the preview, and only if a PullRequest status with a valid
-//! MAC reports the merge. No weaker comparison is used. They *lapse* when the merge is reverted, or the
-//! Workspace has finished acting on it.
+//! They count only if the plan has exactly the digest of the preview, and a PullRequest status with a valid MAC reports
+//! the merge. They *lapse*, or stop counting, when the merge is reverted or the Workspace has finished acting on it.
 //!
-//! An *approval* is a PlanApproval, whose type is `Review`. A *review* on the Git host has the type `HostReview`. A
-//! PullRequest's status has an *entry* for each Workspace, with the plans of its previews and the outcome of the merge.
-//! `workspace::read::pull_requests` reads these objects into a `MergedRequests`.
+//! An *approval* is a PlanApproval. Its Rust type is `Review`, which also represents rejections. A *review* is given on
+//! the Git host, and has the type `HostReview`.
+//!
+//! A PullRequest's status has an *entry* for each Workspace, with the plans of its previews and the outcome of the
+//! merge. `workspace::read::pull_requests` reads these objects into a `MergedRequests`.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +26,7 @@ use kube::ResourceExt;
 
 use super::{merge_progress::MergeProgress, rejected_previews::PreviewDecisions};
 
-/// How many reviews that do not count are explained.
+/// The maximum number of uncounted reviews that a message explains.
 const MAX_EXPLAINED: usize = 3;
 
 /// What the gate knows about a Workspace's pull requests.
@@ -38,25 +39,24 @@ pub(crate) struct MergedRequests {
     /// The decisions on the previews of merged and other pull requests.
     pub(crate) decisions: PreviewDecisions,
     pub(crate) progress: MergeProgress,
-    /// Why the commits after a merge keep its approvals and reviews from counting, by the name of the
-    /// PullRequest.
+    /// By PullRequest name, why its approvals and reviews have lapsed, for example because a later commit reverted it.
     pub(crate) lapsed: BTreeMap<String, String>,
-    /// Whether the host did not answer a question about those commits.
+    /// Whether a request to the Git host failed during the search for such a revert.
     pub(crate) awaits_host: bool,
     pub(crate) foreign_merge: ForeignMerge,
-    /// Set for a while after the host has not confirmed the reviews of an apply.
+    /// Set if the Git host did not confirm the reviews just before an apply. No review counts until this time.
     pub(crate) unconfirmed_until: Option<Timestamp>,
 }
 
-/// Whether the pending plan follows the merge of a commit that has a successful status for another target
-/// branch.
+/// Whether the pending plan follows a *foreign merge*. That is a pull request whose successful commit status was posted
+/// for another target branch, so that it was merged without this Workspace's preview.
 #[derive(Clone, Debug, Default)]
 pub(crate) enum ForeignMerge {
-    /// It does not, or the safeguard does not apply to the plan.
+    /// There is no foreign merge, or the safeguard against such merges does not apply to the plan.
     #[default]
     Absent,
     Found,
-    /// Why the host did not answer.
+    /// The search failed or has not finished. The text gives the reason.
     Unknown(String),
 }
 
@@ -129,15 +129,16 @@ impl MergedRequests {
         self.require_merge(reviews);
     }
 
-    /// The deletions among the `changes` of the plan with this digest that no preview of a merged commit
-    /// showed.
+    /// Returns the deletions in `changes` that no preview of a merged commit showed. `digest` identifies the plan that
+    /// has these changes.
     pub(crate) fn unpreviewed_deletions(&self, digest: &str, changes: &ChangeSet) -> ChangeSet {
         let requests = self.objects.iter().flat_map(|object| &object.status);
         let previews: Vec<_> = requests
             .filter_map(|request| self.unfinished_preview(request))
             .collect();
 
-        // A pattern also stands for deletions that its preview does not have.
+        // A preview with the plan's digest showed every deletion. Any other preview must list the exact address. A
+        // pattern, which ends in `*`, is not enough: it can also match deletions that the preview did not have.
         let shows = |preview: &PreviewPlan, address: &str| {
             let is_listed = preview
                 .changes
@@ -172,8 +173,8 @@ impl MergedRequests {
         self.awaits_host || matches!(self.foreign_merge, ForeignMerge::Unknown(_))
     }
 
-    /// Why an approval with another digest does not count, if the pending plan is the one that follows its
-    /// merge.
+    /// Explains why the approval of a preview does not count for the pending plan, whose digest differs. Returns `None`
+    /// unless the Workspace is still acting on the merge of that pull request.
     pub(crate) fn explain_outdated(&self, review: &Review, status: &WorkspaceStatus) -> Option<String> {
         let (number, request) = self.of(review)?;
         let plan = status.plan.as_ref()?;

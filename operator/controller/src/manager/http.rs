@@ -1,4 +1,5 @@
-//! The operator's HTTP endpoints: the kubelet's probes and Prometheus metrics. They expose no tenant data but object names.
+//! The operator's HTTP endpoints: the kubelet's probes and Prometheus metrics. Object names are the only tenant data
+//! that they expose.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

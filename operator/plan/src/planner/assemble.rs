@@ -1,9 +1,11 @@
 //! Turns the results of the walk into a plan.
 //!
 //! The *walk* has visited every node of the graph, and has collected the changes in the order in which they were
-//! planned. [`build_schedule`] sorts them, sets aside those that are *deferred* to a later plan, and orders the others
-//! into steps. [`assemble_plan`] then builds the [`Plan`]. The two are separate because a minimal refresh needs the
-//! steps before it knows whether the walk must be repeated.
+//! planned. [`build_schedule`] sorts the changes, sets aside those that are *deferred* to a later plan, and orders the
+//! others into steps. [`assemble_plan`] then builds the [`Plan`].
+//!
+//! The two functions are separate because of the *minimal refresh*, which reads only the objects that can affect the
+//! plan. It needs the steps before it knows whether the walk must be repeated.
 
 use std::{
     borrow::Cow,
@@ -70,8 +72,8 @@ pub(super) fn build_schedule(
         remove_deferred_actions(&mut results.invocations, &results.changes, &deferred.unfinished);
     }
 
-    // A declaration without checked instances passes. If it was skipped or deferred, it may have instances that the walk
-    // did not check, so its status is unknown.
+    // A block that declares conditions but has no checked instances normally passes. But if the block was skipped or
+    // deferred, it may have instances that the walk did not check, so its status is unknown.
     let has_errors = results.diags.has_errors();
     let status = |node: &Node| {
         let is_skipped = has_errors && !results.reached.contains(node);
@@ -83,7 +85,8 @@ pub(super) fn build_schedule(
     };
     add_empty_declarations(inputs.tree, status, &mut results.checks);
 
-    // A no-op in the drift only reports a move. Except in refresh-only mode, the changes already report that.
+    // A drift entry with the action `NoOp` only reports a move. It is needed only in refresh-only mode, because in
+    // other modes `results.changes` already reports the move.
     results
         .drift
         .retain(|change| change.action != Action::NoOp || mode == Mode::RefreshOnly);

@@ -1,6 +1,6 @@
 //! Expands a block into instances according to `count`, `for_each` or `enabled`.
 //!
-//! If the instances depend on an unknown value, the block is either rejected or deferred.
+//! If the instances depend on an unknown value, the block is either rejected or deferred to a later plan.
 
 use std::{collections::BTreeMap, fmt::Display, sync::Arc};
 
@@ -25,6 +25,7 @@ struct Repeater {
     error_summary: &'static str,
     /// The type to convert the argument to, if any.
     ty: Option<Type>,
+    /// The defects that make the argument invalid, each with its error message.
     rules: &'static [Rule],
     /// Derives the instances from an argument that satisfies the rules.
     instances: fn(&Argument) -> Expansion,
@@ -178,8 +179,10 @@ fn name_of<'a, K: Display, B>(blocks: &'a BTreeMap<K, B>, block: &'a B) -> impl 
     )
 }
 
-/// Expands a block and charges its instances to the run's budget. In a placeholder, which stands for the unknown
-/// instances of a module, the result is always [`Expansion::Unknown`].
+/// Expands a block, and counts its instances against the run's limit.
+///
+/// If the instances of the enclosing module are unknown, `module` is a *placeholder* for all of them. The result is
+/// then always [`Expansion::Unknown`].
 pub(crate) fn expand_block(
     block: BlockRef<'_>,
     arguments: RepetitionArguments<'_>,

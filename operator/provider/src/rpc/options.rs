@@ -19,8 +19,10 @@ pub struct PluginOptions {
     pub secrets: SecretListener,
 }
 
-/// Receives values that must be redacted. For an ephemeral resource, the arguments are its configuration and its
-/// result. For a sensitive attribute of any other object, they are null and the attribute's value.
+/// Receives values that must be redacted. It is called in two ways:
+///
+/// - For an ephemeral resource, with its configuration and its result.
+/// - For a sensitive attribute of any other object, with a null value and the attribute's value.
 pub type SecretListener = Arc<dyn Fn(&Value, &Value) + Send + Sync>;
 
 /// Time limits for provider calls.

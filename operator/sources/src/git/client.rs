@@ -90,9 +90,11 @@ impl GitClient {
         // Contact the server even for a cached commit, so that it checks the caller's access.
         let (remote, target) = self.resolve(&address, &source.reference)?;
 
-        // A cache hit would skip the access checks of the submodules' servers, so a download that includes submodules
-        // is never indexed. If the source asks for submodules, it may use only an index entry for a commit that has
-        // none. This last part of the index key distinguishes those entries.
+        // The cache's index finds downloaded files by repository and commit. A download that includes submodules is
+        // never indexed, because a cache hit would skip the access checks of the submodules' servers.
+        //
+        // A source that asks for submodules can still use the index if the commit has none. `submodule_key` separates
+        // such entries from those of downloads that did not ask for submodules, whose files may be incomplete.
         let submodule_key = if source.submodules {
             "has no submodules"
         } else {

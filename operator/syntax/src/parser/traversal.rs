@@ -1,4 +1,5 @@
-//! A state machine for standalone references such as `module.a["key"].b`, which allow only constant steps.
+//! A state machine for standalone references such as `module.a["key"].b`. Each *step* after the first name is an
+//! attribute or a constant index.
 
 use ashlar_diag::Span;
 
@@ -78,6 +79,7 @@ impl Parser<'_> {
                     });
                     Expected::Step
                 }
+                // The reference is complete, or its last index has an error that was already reported.
                 (Expected::Step, Kind::End) | (Expected::Bracket(..), Kind::CloseBracket) => break,
                 (expected, found) => {
                     let from = match expected {

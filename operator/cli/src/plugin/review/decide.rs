@@ -196,7 +196,8 @@ pub(in crate::plugin) async fn offer(
         created.name_any()
     ));
 
-    // This is only reported, because the Operation can still succeed with another approver or a new plan.
+    // An approval without effect is only a note, because the Operation can still succeed with another approver or a new
+    // plan.
     if let Err(error) = await_effect(client, &created, plan).await {
         printer.note(&escape_line(&format!("{error:#}")));
     }
@@ -270,15 +271,18 @@ async fn check_approver(
     let mut rejections = approval.flat_map(|approval| &approval.rejected_by);
     let has_rejected = rejections.any(|rejection| rejection.username == object.spec.approver);
     if let Some(reason) = obstacles::why_ignored(obstacles::current(workspace), user) {
-        // A script, or a user who withdraws a rejection, gets only a warning.
+        // The approval would not count. That is only a warning with `--yes`, which scripts use, or if the approval
+        // withdraws the user's own rejection.
         ensure!(yes || has_rejected, "{reason}");
         printer.note(&escape_line(&format!("Warning: {reason}")));
     }
     Ok(())
 }
 
-/// Verifies the published diff, shows it and asks for confirmation. With `--yes`, the diff is still verified, because the
-/// user may have reviewed it earlier, after someone had replaced its Plan object.
+/// Verifies the published diff, shows it and asks for confirmation.
+///
+/// With `--yes`, the diff is only verified. The user may have reviewed it with an earlier command, and that review is
+/// worthless if someone had replaced the diff in the Plan object.
 async fn review(
     client: &Client,
     workspace: &Workspace,
@@ -356,7 +360,8 @@ fn describe_effect(
         }
 
         let mut decisions = approval.approvers.iter().chain(&approval.rejected_by);
-        // Match by user and time, not by name. If the user made two decisions within one second, the status may list the other.
+        // Match by user and time, not by the name of the PlanApproval. If the user made two decisions within one
+        // second, the status may list only the other PlanApproval.
         let is_own = |user: &&Approver| {
             user.username == object.spec.approver
                 && Some(&user.time) == object.metadata.creation_timestamp.as_ref()

@@ -44,7 +44,8 @@ use crate::{
 };
 
 const REJECTION_RETRY: Duration = Duration::from_secs(60);
-/// After a failed report, how long after the next poll it is retried. The delay lets other pull requests be reported first.
+/// A failed report is retried this long after the next poll of the Git host. The delay lets other pull requests be
+/// reported first.
 const RETRY_AFTER_POLL: Duration = Duration::from_secs(1);
 
 pub(super) struct Actor<'a> {
@@ -73,7 +74,8 @@ impl<'a> Actor<'a> {
     ) -> kube::Result<()> {
         let context = self.task.context();
 
-        // `decide` has already recorded these actions as done, so no error may skip them. They precede the first `?`.
+        // `decide` has already recorded the next four actions as done, so no error may skip them. They must stay above
+        // the first `?`.
         for key in &decision.cancelled {
             self.previews.cancel(key);
         }
@@ -201,6 +203,7 @@ impl<'a> Actor<'a> {
         match result {
             Ok(()) => progress.complete(observed.instant),
             Err(ReportError::Api(error)) => return Err(error),
+            // Another attempt may be creating the comment, so wait until its claim expires.
             Err(ReportError::Claimed(delay)) => progress.retry_at = Some(observed.instant + delay),
             // One pull request, such as a locked one, must not hold up the others.
             Err(ReportError::Host(error)) if error.kind == HostErrorKind::Rejected => {

@@ -1,8 +1,11 @@
-//! Reads states in the cluster for `terraform_remote_state`. It also collects the secrets in the outputs that their
-//! Workspaces *withhold*, which are those that contain a secret without being sensitive.
+//! Reads states in the cluster for `terraform_remote_state`.
 //!
-//! A destroy must not depend on a state that was moved or destroyed first. It follows a state out of a terminating namespace,
-//! and uses the last known value of each output that is gone.
+//! The *reader* is the Workspace of this run, and the *producer* is the Workspace that owns the state. A producer
+//! *withholds* an output that contains a secret but is not marked sensitive. This module collects those secrets, so
+//! that the reader can hide them too.
+//!
+//! A destroy must succeed even if a state that it reads was moved or destroyed first. It therefore reads a state that
+//! has left a terminating namespace at its new location, and uses the last known value of each output that is gone.
 
 mod last_known;
 pub(crate) mod shared;
@@ -45,9 +48,10 @@ pub(in crate::run) struct RemoteStates {
     /// Empty unless the run destroys.
     last_known: LastKnown,
     withheld: Mutex<Vec<NamedSecret>>,
-    /// Set for an untrusted preview: the states that the Workspace's own state shows it to read already. The preview can
-    /// read any other state only if it has a ServiceAccount, with that account's permissions.
+    /// Set for an untrusted preview: the states that the Workspace already reads, according to the data sources in its
+    /// own state. To read any other state, the preview needs a ServiceAccount that has access to that state.
     already_read: Option<LastKnown>,
+    /// Whether the run uses a ServiceAccount.
     has_account: bool,
 }
 
@@ -103,8 +107,10 @@ impl RemoteStates {
         }
     }
 
-    /// The status of the Workspace that owns a state in the reader's namespace. For a destroy, which must not depend on
-    /// that Workspace, and for a state in another namespace, this is an empty status that accepts any state.
+    /// Reads the status of the producer, which says which version of the state to expect.
+    ///
+    /// Returns an empty status, which accepts any state, in two cases: the run is a destroy, which must not depend on
+    /// the producer, or the state is in another namespace.
     async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
         if self.destroys || name.namespace != self.reader.namespace {
             return Ok(ProducerStatus::default());
@@ -117,7 +123,8 @@ impl RemoteStates {
 
     /// Reads a state of the reader's namespace, and follows it if it has left that namespace.
     ///
-    /// The original location is tried first. That checks the Workspace's permission, and a move deletes the original last.
+    /// The original location is tried first, for two reasons. That read checks the Workspace's permission. Also, a move
+    /// deletes the original last, so a missing original means that the copy is complete.
     async fn read(&self, place: &RemoteStateLocation, workspace: &str) -> Result<Option<Recovered>, String> {
         let stored = self.states.read(place, workspace).await?;
         match (stored, &self.reader.relocation, place) {
@@ -222,6 +229,8 @@ impl RemoteStateReader for RemoteStates {
                 StateOutputs::of(&stored, &producer.withheld)?
             }
             Ok(None) => return Ok(last_known),
+            // Shared outputs are no fallback for a state that is new to an untrusted preview, or for a data source that
+            // has its own settings for cluster access.
             Err(error) if is_new || *access != ClusterAccess::default() => return Err(error),
             // The reader may not read the state's Secrets. It still gets the outputs if the owner shares them with its
             // namespace in `spec.outputs.shareWith`.

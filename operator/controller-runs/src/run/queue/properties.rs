@@ -1,4 +1,9 @@
-//! Checks the bounds and the isolation of a queue, also with seeded sequences of arrivals, completions and cancellations.
+//! Tests that the queue bounds the number of runs, and that one namespace cannot block the others. The last test uses
+//! seeded random sequences of arrivals, completions and cancellations.
+//!
+//! Each namespace is one letter, so `"aab"` stands for two runs of `a` and one of `b`. A *check* is a drift check. A
+//! namespace below its fair share can *borrow* a slot beyond the limit. A check borrows only if the queue is *stalled*:
+//! it has had no free slot for `STALL_MEASUREMENTS` measurements of CPU and memory.
 
 use std::sync::Arc;
 
@@ -52,6 +57,7 @@ impl Simulation {
         }
     }
 
+    /// Reports the same measurement of free CPU and memory to the queue `times` times.
     fn measure(&mut self, headroom: Headroom, times: usize) {
         for _ in 0..times {
             self.queue.update(|state| state.slots.adapt(headroom));
@@ -71,6 +77,7 @@ impl Simulation {
         }
     }
 
+    /// The namespace of each active run, in the order of admission.
     fn active(&self) -> String {
         self.running
             .iter()
@@ -78,6 +85,7 @@ impl Simulation {
             .collect()
     }
 
+    /// Simulates one random event: an arrival, a completion, a cancellation or some measurements.
     fn step(&mut self, random: &mut StdRng, namespaces: &[char]) {
         let namespace = namespaces[random.random_range(0..namespaces.len())];
         let index = random.random_range(0..12);
@@ -178,7 +186,8 @@ fn runs_are_bounded_and_hanging_namespaces_do_not_stall_the_others() {
             simulation.finish(healthy);
             simulation.arrive(priority, 'n');
             if priority == Check {
-                // Each check that is ahead in the queue can restart the count.
+                // Each check that is ahead in the queue can restart the count towards a stall, so simulate one stall
+                // for each waiting run.
                 for _ in 0..simulation.waiting.len() {
                     simulation.measure(BUSY, STALL_MEASUREMENTS);
                     simulation.finish(healthy);

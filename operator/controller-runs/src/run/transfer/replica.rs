@@ -1,12 +1,13 @@
 //! Checks and writes the replica of a state. Problems are reported, and never fail a run.
 //!
-//! The [`Ledger`] records the hash of a version before that version is written. No crash or lost response can therefore make
-//! Ashlar's own write look like another writer's. A run that has lost the state lock cannot save the ledger, so it cannot
-//! start a write.
-//!
 //! The *replica* is a copy of the state in an object store, which `spec.state.replica` selects. An apply calls
 //! [`Replica::check`] before it begins, and [`Replica::follow`] while it runs. Between applies, `replicate` updates the
 //! replica.
+//!
+//! The [`Ledger`] is stored with the state. It lists the location and hash of each *version* of the replica that Ashlar
+//! knows, and may therefore overwrite. A version enters the ledger before it is written, so no crash or lost response
+//! can make Ashlar's own write look like another writer's. A run that has lost the state lock cannot save the ledger,
+//! so it cannot start a write.
 
 use std::{sync::OnceLock, time::Duration};
 
@@ -41,7 +42,8 @@ use crate::run::{
 
 /// Cloud Storage accepts one write per second to an object.
 const MIN_PAUSE: Duration = Duration::from_secs(1);
-/// After a write, the pause is this many times its duration, so that replicating takes little of an apply's time.
+/// The pause after a write is this multiple of the write's duration, so that replicating takes little of an apply's
+/// time.
 const PAUSE_FACTOR: u32 = 4;
 const PAUSE_AFTER_PROBLEM: Duration = Duration::from_secs(30);
 const MAX_WRITE_ATTEMPTS: usize = 3;
@@ -96,8 +98,9 @@ impl<'a> Replica<'a> {
         self.wait(CHECK_TIMEOUT, requests).await
     }
 
-    /// Checks that the replica is unlocked, and that overwriting it with `own` or a later state would lose nothing.
-    /// Returns the object that is there now, and a ledger that includes it.
+    /// Checks that the replica is unlocked, and that overwriting it would lose nothing. `own` is the Workspace's state,
+    /// and the result also holds for its later versions. Returns the replica's current object, and a ledger that
+    /// includes that object.
     pub(in crate::run) async fn check(
         &self,
         store: &KubeStore,
@@ -118,7 +121,8 @@ impl<'a> Replica<'a> {
                 return Err(self.conflict(&found));
             }
             ledger.add(version);
-            // Once the state changes, only the ledger shows that this object was a copy of it.
+            // Save the ledger now. Once the Workspace's state changes, it no longer matches this object, and only the
+            // ledger shows that the object may be overwritten.
             if is_new && !own.lineage.is_empty() {
                 self.save(store, &ledger).await?;
             }
@@ -173,7 +177,8 @@ impl<'a> Replica<'a> {
         Err(self.problem(ReplicaPhase::Unreachable, message))
     }
 
-    /// Runs `apply`, and meanwhile replicates the states that it announces through `saved`. The apply never waits for that.
+    /// Runs `apply`, and meanwhile updates the replica whenever `saved` announces a new state. The apply never waits
+    /// for an update. Returns the apply's result, and the report of the last update.
     pub(in crate::run) async fn follow<T>(
         &self,
         store: &KubeStore,
@@ -296,8 +301,10 @@ fn module_encrypts(bundle: &Bundle, inputs: &RunInputs) -> bool {
     with_evaluation_limits(|| Encryption::read(&files, text).state.is_encrypted())
 }
 
-/// Fails if a run with an earlier configuration finds the replica at another `location` than the status has. The replica
-/// has then been moved, and its former location must be neither checked nor written.
+/// Fails if the replica has moved away from `location`, which must then be neither checked nor written.
+///
+/// This affects only a run that uses an earlier configuration. For such a run, `replica_location` is the current
+/// location according to the Workspace's status.
 fn require_known_location(session: &RunSession, location: &str) -> Result<(), ReplicaReport> {
     match &session.settings.replica_location {
         Some(known) if *known != truncate(location) => Err(ReplicaReport::problem(

@@ -1,4 +1,8 @@
 //! The operator's side of the provider cache: admits the requests of running Jobs, within limits, and answers them.
+//!
+//! A Job authenticates with a *ticket* from its Secret. The ticket's *claims* describe the run, for example its
+//! namespace. A connection carries one request, which is served once it has a *slot* both in its namespace's limit and
+//! in the overall limit.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -33,8 +37,8 @@ use super::{
     transfer::send_files,
 };
 
-/// The limit on connections that are not authenticated yet. A further one displaces the oldest, so that idle
-/// connections cannot block Jobs.
+/// The limit on connections that are not authenticated yet. At the limit, a new connection displaces the oldest, so
+/// that idle connections cannot block Jobs.
 pub(super) const MAX_HANDSHAKES: usize = 128;
 /// No connection is accepted while this many are authenticated, including those that wait for a slot.
 const MAX_CONNECTIONS: usize = 512;
@@ -232,7 +236,7 @@ async fn reply<T: Serialize>(channel: &mut Connection, result: Result<T, CacheMi
     channel.send(&Reply::Done(result)).await
 }
 
-/// Completes `work`, unless the Job disconnects first.
+/// Completes `work`, and meanwhile sends heartbeats to the Job. Fails and cancels `work` if the Job has disconnected.
 async fn with_heartbeat<T>(channel: &mut Connection, work: impl Future<Output = T>) -> io::Result<T> {
     let mut work = pin!(work);
     loop {

@@ -1,7 +1,7 @@
 //! Calls provider functions, `provider::NAME::FUNCTION`, where NAME is the provider's local name.
 //!
-//! The provider receives only arguments that its signature allows. They are converted and unmarked, and are null or
-//! contain unknown values only if the parameter accepts that.
+//! The provider receives only arguments that its signature allows. Each argument is converted to its parameter's type,
+//! and loses its marks, such as sensitive. A null or unknown value is sent only if the parameter accepts it.
 //!
 //! Behavior reference: Terraform `providers/functions.go` and `lang/eval.go`, cty `function`, OpenTofu
 //! `providers/functions.go`.
@@ -145,7 +145,7 @@ impl Evaluator<'_> {
         match untimed(self.caps(), call) {
             Ok(result) => Ok(result.with_marks(marks)),
             Err(mut error) => {
-                // A provider can quote any part of its arguments.
+                // The provider's message can quote any part of the arguments, so it is hidden if they may be secret.
                 if let Some(placeholder) = describe::placeholder(marks.union(self.inherited.get())) {
                     error.message = format!("the provider's message is hidden {placeholder}");
                 }
@@ -164,7 +164,8 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Looks up the function. Returns `None` if it may become available once the provider is configured.
+    /// Looks up the function. Returns `None` if the function is missing during validation, but may become available
+    /// once the provider is configured.
     fn find_provider_function<'n>(&self, name: &'n str) -> Result<Option<ProviderFunction<'n>>, Diag> {
         let dialect = self.dialect();
         let rest = name.strip_prefix(PROVIDER_PREFIX).unwrap_or(name);

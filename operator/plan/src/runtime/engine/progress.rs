@@ -1,6 +1,7 @@
 //! Reports the start and the outcome of slow operations.
 //!
-//! The only object data in an event is its display ID, which is never sensitive.
+//! An event contains no data of an object except its *display ID* (`known_by`): an `id`, `name` or identity that is not
+//! sensitive.
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_port::{Activity, DisplayId, Event, HostServices, Progress, Task};

@@ -61,8 +61,8 @@ impl PluginLog {
         }
     }
 
-    /// Logs nothing above the debug level. A sidecar's stdio stream can carry output of other runs, whose secrets this
-    /// run's redactor does not know.
+    /// Creates the log of a provider that runs as a sidecar. It logs nothing above the debug level, because the
+    /// sidecar's stdio stream can carry output of other runs, whose secrets this run's redactor does not know.
     pub(crate) fn for_sidecar(name: Arc<str>, redact: Redactor) -> Self {
         Self {
             debug_only: true,

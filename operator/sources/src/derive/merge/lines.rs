@@ -1,7 +1,9 @@
-//! Merges two sets of changes to the lines of one file.
+//! Merges two sets of changes to the lines of one file. As in a pull request, the *head* is merged into the *target*,
+//! and the *ancestor* is their merge base.
 //!
-//! Repeated lines, such as closing braces, allow several diffs of one change, and the choice decides whether changes
-//! conflict. This module therefore uses the diff of `git merge`: the histogram algorithm, with hunks moved down.
+//! If a file has repeated lines, such as closing braces, several diffs can describe the same edit. Whether two edits
+//! conflict depends on which diff is chosen. This module therefore chooses as `git merge` does: it uses the histogram
+//! algorithm, and moves each ambiguous hunk as far down as possible.
 
 use std::ops::Range;
 
@@ -39,7 +41,8 @@ pub(super) fn merge(ancestor: &[u8], target: &[u8], head: &[u8]) -> Option<Vec<u
     let mut position = 0;
     let mut changes = changes.into_iter().peekable();
     while let Some(first) = changes.next() {
-        // As in Git, changes interact unless an unchanged line separates them.
+        // Group the changes that overlap or touch. As in Git, changes are independent only if an unchanged line
+        // separates them.
         let mut region = first.removed.clone();
         let mut group = vec![first];
         while let Some(next) = changes.next_if(|next| next.removed.start <= region.end) {

@@ -61,7 +61,8 @@ fn paths_by_content<'a>(listing: &'a Listing, other: &Listing) -> BTreeMap<(&'a 
     groups
 }
 
-/// Pairs the old and new paths of one content. Returns `None` if Git's choice would depend on its order of traversal.
+/// Pairs the old and new paths of files that have identical content. Returns `None` if Git's choice would depend on its
+/// order of traversal.
 fn pair(sources: &[&str], destinations: &[&str]) -> Option<Renames> {
     if let ([from], [to]) = (sources, destinations) {
         return Some(Renames::from([((*from).to_owned(), (*to).to_owned())]));
@@ -100,7 +101,7 @@ fn follow(renames: &Renames, ancestor: &mut Listing, other: &mut Listing) -> Vec
             }
             // The other side deleted the entry, or gave it another name.
             (false, false) => conflicts.push(to.clone()),
-            // Comparing the entries of each path finds any conflict in the remaining cases.
+            // In the remaining cases, `entries` finds any conflict when it compares each path.
             _ => {}
         }
     }

@@ -73,7 +73,10 @@ impl StateEntry {
         self.owner.is_some() || self.moved_from.is_some()
     }
 
-    /// Whether this is another state of the same Terraform workspace as `slot`, whose suffix or last owner is `name`.
+    /// Whether the Workspace called `name` may have used this state instead of the one at `slot`.
+    ///
+    /// This state must have the same Terraform workspace as `slot`, but another suffix. In addition, either its suffix
+    /// or the name of its last owner must be `name`.
     pub fn is_related(&self, slot: &Slot, name: &str) -> bool {
         self.slot.workspace_label() == slot.workspace_label()
             && is_related_suffix(self.slot.suffix(), self.owner.as_ref(), slot, name)
@@ -88,8 +91,11 @@ impl StateEntry {
     }
 }
 
-/// The suffixes of states, other than `slot`, whose suffix or last owner is `name`. Only the slot's namespace and Terraform
-/// workspace are searched. Every Secret with the labels of a state counts, whatever its own name is.
+/// Finds the states that the Workspace called `name` may have used instead of the one at `slot`, and returns their
+/// suffixes.
+///
+/// The rule is that of `StateEntry::is_related`, within the namespace of `slot`. Every Secret with the labels of a
+/// state counts, even if the Secret's name does not match those labels.
 pub async fn related_suffixes(client: &Client, slot: &Slot, name: &str) -> Result<Vec<String>, Diags> {
     let selector = format!("{STATES},tfstateWorkspace={}", slot.workspace_label());
     let secrets = listing::list(client, slot.namespace(), &selector)

@@ -1,8 +1,9 @@
-//! A rendered unit, and the provenance of each of its values.
+//! A Terragrunt unit's configuration after evaluation, and the origin of each of its values.
 //!
-//! `terragrunt render` supplies the values, but does not say which are secrets. The *provenance* from `trace` says
-//! where each comes from. The steps of the conversion read both through [`Unit`], and print a value only if it is
-//! *public*, which means that it reveals nothing beyond the committed files.
+//! `terragrunt render` supplies the values, but does not say which are secrets. The `trace` module supplies each
+//! value's *provenance*: where it comes from, such as an environment variable or a command. The conversion to a
+//! Workspace reads both through [`Unit`]. It prints a value only if the value is *public*, which means that it reveals
+//! nothing beyond the committed files.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,7 +43,8 @@ impl Unit<'_> {
         let value = path.iter().fold(&self.rendered, |value, name| &value[name]);
         let provenance = self.trace.config.of_rendered(path);
 
-        // The output of a tracked script is public if the repository already shows all its words.
+        // The output of a script that Git tracks is public if each of its words also occurs in the repository's files
+        // or in the unit's path. An empty provenance marks it as public.
         let is_from_script = provenance.origins.iter().eq([&Origin::Script]);
         if is_from_script && self.trace.vocabulary.covers(value) {
             return (value, Provenance::default());

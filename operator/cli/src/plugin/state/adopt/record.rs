@@ -8,10 +8,12 @@ use serde_json::{Map, Value as Json, json};
 const HOLDS: &str = "holds";
 const HOLDS_VERSION_KEY: &str = "holdsVersion";
 
-/// Adds the holds in `existing` to `adopted`, and preserves all other fields, including those of a newer operator.
+/// Adds the holds of the Workspace's `existing` record to the `adopted` record. Preserves all other fields of
+/// `adopted`, including those that a newer operator wrote.
 ///
-/// The result gets a version above both records and above `status_version`, which is that of the Workspace's status. The
-/// operator takes holds from a state only if their version is higher than the status has, and then adds those of the status.
+/// The operator takes the holds from a state only if their version is higher than `status_version`, the version in the
+/// Workspace's status. It then combines them with the holds in the status. The result therefore gets a version above
+/// `status_version`, and above the versions of both records.
 pub(super) fn merge(adopted: Option<&str>, existing: Option<&str>, status_version: i32) -> Option<String> {
     let parse = |text: Option<&str>| serde_json::from_str::<Map<String, Json>>(text?).ok();
     let Some(mut record) = parse(adopted) else {

@@ -1,6 +1,8 @@
-//! The destroy of a Workspace that a GitOps tool has deleted waits for a *successor*, a Workspace that takes over its
-//! state. A sync can delete a Workspace before the same sync, or that of another Application or Kustomization, creates
-//! the successor.
+//! Delays the destroy of a Workspace that a GitOps tool has deleted, in case a *successor* appears: a Workspace that
+//! takes over its state.
+//!
+//! When a Workspace is renamed or moved, a sync can delete the old one before the new one exists. The new one is
+//! created later in the same sync, or by the sync of another Application or Kustomization.
 
 use ashlar_api::{Reason, Remover};
 
@@ -14,6 +16,7 @@ use crate::{
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let (deadline, message) = match (&observed.intent, observed.successor_deadline) {
+        // `owner` is a GitOps object that has not seen the revision that removed this Workspace.
         (Intent::Behind { owner, until }, _) => (
             *until,
             format!(
@@ -28,6 +31,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         ),
         (_, None) => return Vec::new(),
     };
+    // Only ordinary planning and applying (*converging*) is delayed. Other tasks, such as an Operation, proceed.
     if deadline <= observed.now || !observed.is_converging() {
         return Vec::new();
     }

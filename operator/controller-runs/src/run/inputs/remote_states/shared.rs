@@ -1,7 +1,8 @@
 //! Reads the outputs of a state whose Workspace lists the reader's namespace in `spec.outputs.shareWith`.
 //!
-//! Only the operator can read that Workspace, so a Job asks the operator through the Job's Secret. A reader cannot
-//! distinguish a missing state from one that is not shared.
+//! The Workspace that owns the state is the *producer*. Only the operator can read the producer, so a run in a Job
+//! writes its query to the Job's Secret, and the operator responds there. A reader cannot distinguish a missing state
+//! from one that is not shared.
 
 use std::time::Duration;
 
@@ -21,7 +22,7 @@ use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client, ResourceExt, api::Patch};
 use tokio::time::{sleep, timeout};
 
-/// Long enough for the operator to be upgraded.
+/// How long a Job waits for a response. This is long enough to outlast an upgrade of the operator.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(300);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -68,7 +69,8 @@ pub(crate) async fn read(
     StateOutputs::of(&stored, &reported).map(Some)
 }
 
-/// The Workspace that owns a state and still uses it. Any Workspace can name a state, but only this one can share it.
+/// The Workspace that owns a state and still uses it. Other Workspaces can name the same state in their specs, but only
+/// the owner can share it.
 async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> {
     let secrets = Api::<Secret>::namespaced(client.clone(), slot.namespace());
     let secret = secrets.get_metadata_opt(&slot.secret()).await?;
@@ -136,7 +138,7 @@ impl Channel {
     /// Asks the operator to call [`producer`].
     pub(super) async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
         let response = self.ask(name, Question::ProducerStatus).await?;
-        // The response reports any error in the place of the outputs.
+        // `outputs` holds the error of a failed query, even if the query asked only for the status.
         response.outputs?;
         Ok(response.producer)
     }

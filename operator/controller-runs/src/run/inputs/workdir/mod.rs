@@ -1,8 +1,10 @@
 //! The private, writable working directory of a run.
 //!
-//! Its path depends only on the Workspace's namespace and name, so `path.cwd` and `abspath` are the same in every run. A run
-//! starts with exactly the requested files. An unchanged directory is reused, and with it the provider processes that were
-//! started in it. A changed one is replaced as a whole: the operator never writes where a provider can.
+//! Its path depends only on the Workspace's namespace and name, so `path.cwd` and `abspath` are the same in every run.
+//!
+//! A run starts with exactly the requested files. If the existing directory has exactly those files, it is reused, and
+//! so are the provider processes that were started in it. Otherwise it is replaced as a whole, because the operator
+//! never writes into a directory that a provider can modify.
 //!
 //! `snapshot` describes the contents of a directory, `layers` combines such descriptions, and `disk` does the I/O.
 
@@ -169,7 +171,8 @@ impl Drop for Workdir {
     }
 }
 
-/// The directory in which a stored plan of format 1 was created. Such a plan can contain that path, so it is applied there.
+/// The name of the directory in which a plan was created, for plans that are stored in the old format 1. Such a plan
+/// can contain the directory's path, so it must be applied in the same directory.
 pub(crate) fn format_1_name(workspace_uid: &str, bundle: &Bundle) -> PathBuf {
     let files = bundle
         .files

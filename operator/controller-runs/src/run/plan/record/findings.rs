@@ -1,13 +1,13 @@
 //! Stores what a plan has found out, even if that plan is never applied.
 //!
-//! Two kinds of findings enter the stored baseline without an apply:
+//! The *baseline* is the data that is stored with the state for later plans to compare with. Two kinds of findings
+//! enter it without an apply:
 //!
-//! - Settings such as `prevent_destroy`, which must also stop a destroy that uses an earlier configuration.
-//! - The hashes of provider inputs with which every object was found. If an object is deleted later, these inputs
-//!   are then not suspected of selecting another account.
+//! - *Destroy settings*, such as `prevent_destroy`. They must also stop a destroy that uses an earlier configuration.
+//! - The hashes of the providers' inputs, if the plan found every object. That shows that the inputs select the right
+//!   account. If a later plan with the same inputs finds an object missing, it does not suspect another account.
 //!
-//! The *baseline* is the data that is stored with the state for later plans to compare with. `state_update` calls
-//! [`add`] after a successful plan, and `plan` calls [`after_failure`] after a failed one.
+//! `state_update` calls [`add`] after a successful plan, and `plan` calls [`after_failure`] after a failed one.
 
 use ashlar_controller_model::{
     reporting::message::format_errors,
@@ -26,8 +26,8 @@ use crate::run::{
     stored::destroy_settings::text,
 };
 
-/// Adds the findings of a plan to the stored baseline. A setting from a configuration that loaded is never removed here;
-/// only an apply or an empty plan removes it.
+/// Adds the findings of a plan to the stored baseline. A destroy setting that came from a valid configuration is never
+/// removed here. Only an apply or an empty plan removes it.
 pub(crate) fn add(stored: &mut Baseline, explained: &Explained) {
     let Explained {
         created,
@@ -40,14 +40,16 @@ pub(crate) fn add(stored: &mut Baseline, explained: &Explained) {
         stored.protected.clone_from(&baseline.protected);
     }
 
-    // This configuration loads, so the mentions that were found in the text of an invalid one are obsolete.
+    // If an earlier configuration did not load, its settings were found by a text search. This configuration loads, so
+    // those entries are obsolete. `text::setting` recognizes them.
     stored.destroy_settings.retain(|id| text::setting(id).is_none());
     stored
         .destroy_settings
         .extend(baseline.destroy_settings.iter().cloned());
 
-    // Store the hashes of the provider inputs if the plan found every object with them. But a baseline without any hashes
-    // comes from a release that did not record `prevent_destroy`, and must stay recognizable as such.
+    // Store the hashes of the providers' inputs if the plan read every object and none is suspected of being in another
+    // account. A baseline without any hashes gets none: their absence shows that it comes from an old release, which
+    // did not record `prevent_destroy`.
     if created.refreshes_all && losses.objects.is_empty() && !stored.providers.is_empty() {
         stored.providers.extend(baseline.providers.clone());
     }
