@@ -135,12 +135,12 @@ impl<'a> JournalWriter<'a> {
         self.queue.lock().push(QueuedRecord::WithoutEffects(outcome));
     }
 
-    /// Checks whether a save that starts now makes the queued records unnecessary, which is the case if all unwritten
-    /// records are outcomes without external effects. If so, returns the sequence number of the last one, for
+    /// Checks whether saving the state now makes the queued records unnecessary. That is the case if all unwritten
+    /// records are outcomes without external effects. If so, returns the sequence number of the last record, for
     /// [`Self::discard_saved`].
     ///
-    /// Crash safety: a later record can cause these outcomes to be written after all. Replaying them over the saved
-    /// state is harmless, because each only sets an object.
+    /// Crash safety: if another step writes a record during the save, its batch includes these outcomes after all.
+    /// Replaying them over the saved state is harmless, because each only sets an object.
     pub(crate) fn replaceable_by_save(&self) -> Option<usize> {
         let queue = self.queue.lock();
         let has_no_effects = |record: &QueuedRecord| matches!(record, QueuedRecord::WithoutEffects(_));

@@ -96,8 +96,8 @@ pub fn same_repository(first: &str, second: &str) -> bool {
     !ports_differ && name(&first) == name(&second)
 }
 
-/// Whether the API has the scheme and port of `url`, and its host or that host's `api` subdomain. This is always true of
-/// the default API, which `None` selects.
+/// Whether `api_url` has the same scheme and port as the repository's `url`, and is on the same host or on that host's
+/// `api` subdomain. An `api_url` of `None` selects the default API, which always meets this condition.
 pub fn is_same_site(url: &str, api_url: Option<&str>) -> bool {
     let (Ok(api), Ok(url)) = (Url::parse(api_url.unwrap_or(url)), Url::parse(url)) else {
         return false;
@@ -185,8 +185,9 @@ fn github_api(url: &Url) -> Result<String> {
     }
 }
 
-/// The project's path on GitLab. Groups can be nested, so only the API's URL shows which segments belong to the
-/// server's own path.
+/// The project's path on GitLab, without the path below which the server itself is served. Groups can be nested, so
+/// only the API's URL shows where the project's path begins. For example, if the API is at `/gitlab/api/v4`, the path
+/// `/gitlab/team/app` names the project `team/app`.
 fn gitlab_project<'a>(path: &'a [String], api_url: Option<&Url>) -> &'a [String] {
     let api_path = api_url.map(segments).unwrap_or_default();
     let prefix: &[String] = match api_path.as_slice() {

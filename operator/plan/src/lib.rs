@@ -10,8 +10,8 @@
 //!
 //! # One resource, from configuration to plan
 //!
-//! These are the stages for `random_pet.name` with `count = 2`. The CLI and the controller call `ashlar-runner`, which
-//! performs the first two and then calls [`plan_with_hooks`]. Paths are relative to this crate's `src` directory.
+//! This table follows `random_pet.name` with `count = 2`. The CLI and the controller call `ashlar-runner`, which loads
+//! and validates the configuration, and then calls [`plan_with_hooks`]. Paths are relative to this crate's `src`.
 //!
 //! | Stage | Code | Result |
 //! |---|---|---|
@@ -23,7 +23,7 @@
 //! | Refresh | [`instance::managed`] | `plan_managed` has the provider upgrade each stored object ([`instance::stored`]) and read it ([`instance::refresh`]) |
 //! | Plan the change | [`instance::change`], [`objchange`] | The arguments are evaluated. The configured provider validates them again and plans the change. A replacement is planned twice, the second time as a new object; a tainted object is planned only once, as a new object. The checked response becomes a [`Change`] with an action |
 //! | Collect | `planner/walk/collector.rs` | The visit returns its changes, and the walk merges them. Later nodes read the planned values from the [`Engine`], which holds the run's values and providers |
-//! | Order | `planner/assemble.rs`, `planner/steps` | A create or update becomes a `Write` step, and a delete becomes a `Delete` step. A replacement gets both, except that `ForgetThenCreate` and a deferred destruction have no `Delete`. An unchanged instance with conditions gets an `Assert` step, which checks them. The resource gets a `Settle` step. [`Op`] lists all kinds |
+//! | Order | `planner/assemble.rs`, `planner/steps` | A create or update becomes a `Write` step, and a delete becomes a `Delete` step. A replacement gets both, except that `ForgetThenCreate` and a deferred destruction have no `Delete`. An unchanged instance with conditions gets an `Assert` step, which checks them. The resource gets a `Settle` step, which combines its instances into the value that expressions refer to. [`Op`] lists all kinds |
 //! | Encode | [`wire`] | The runner returns the [`Plan`] and its encoded form |
 //! | Save and publish | `ashlar-controller-runs`, [`digest`] | The controller computes the digest. It saves a plan that has changes, or whose inputs a destroy may need (`status.fallbackPlan`). If there are changes, it also renders the [`text`] and the JSON ([`show`]), and publishes the Plan object |
 //!
@@ -36,9 +36,10 @@
 //! `max(4 × parallelism, 64)`. It applies at each of three nested levels of the walk: nodes, a node's module instances,
 //! and their resource instances. The total can therefore be much larger.
 //!
-//! **Large plans share and stream their data.** The graph is not transitively reduced, and join steps keep the number
-//! of edges linear in the number of instances. Resources with the same dependencies share one list of them. States,
-//! changes and digests are encoded one resource at a time, and the CLI streams the plan text and the state file.
+//! **Large plans share and stream their data.** The graph is not transitively reduced. A *join step* is a barrier
+//! between two groups of steps, which keeps the number of edges linear in the number of instances. Resources with the
+//! same dependencies share one list of them. States, changes and digests are encoded one resource at a time, and the
+//! CLI streams the plan text and the state file.
 //!
 //! **A plan leaves no choices to apply.** It contains the configuration, the variables except ephemeral ones, and a
 //! table of steps with their dependencies. Destruction is ordered by the dependencies recorded in the state. A
@@ -50,7 +51,7 @@
 //!
 //! **Released names stay.** Some public fields, such as [`Inputs::caps`], keep unclear names because renaming them
 //! would break callers; their doc comments explain them. The released [`Trigger`] cannot gain fields either, so destroy
-//! events, `on_failure` and `caller` are encoded in existing ones. Read them through [`Invocation::caller`].
+//! events, `on_failure` and `caller` are encoded in existing fields. Read them through [`Invocation::caller`].
 //!
 //! # Modules
 //!

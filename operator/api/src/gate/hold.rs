@@ -35,8 +35,8 @@ pub struct Hold {
     /// replacement is both `create` and `delete`. A final `*` matches any text.
     #[schemars(with = "BTreeMap<String, Vec<String>>")]
     pub changes: ChangeSet,
-    /// The requests behind the hold. For internal use. For a cancellation, these are hashes of the reconcile requests that
-    /// preceded it, and any other request ends the hold. For a rejected preview, they name its PullRequest and PlanApproval.
+    /// For internal use. For a cancellation, hashes of the reconcile requests that preceded it; a new reconcile request
+    /// ends the hold. For a rejected preview, the names of its PullRequest and PlanApproval.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier_requests: Vec<String>,
 }
@@ -54,7 +54,8 @@ impl Hold {
             .filter_map(|request| request.strip_prefix(PREVIEW_PREFIX)?.split_once('/'))
     }
 
-    /// Whether the rejection of a preview caused the hold. Such a hold lasts even if a plan lacks its changes.
+    /// Whether the rejection of a preview caused the hold. Such a hold lasts even if the Workspace's current plan does
+    /// not contain the held changes.
     pub fn is_of_preview(&self) -> bool {
         self.rejected_previews().next().is_some()
     }
@@ -69,7 +70,8 @@ impl Hold {
             )
     }
 
-    /// The digest that a PlanApproval names to dismiss the hold of a rejected preview. A further rejection changes it.
+    /// The digest that a PlanApproval names to dismiss the hold of a rejected preview. The digest changes when a
+    /// further rejection is added to the hold.
     pub fn digest(&self) -> String {
         let identity = format!(
             "hold {} {}",

@@ -38,7 +38,7 @@ pub(crate) const ENCRYPTION: Shape = Shape {
 
 /// The first OpenTofu release that supports `compatible_with`.
 const FIRST_SUPPORTED: &str = "1.12.0";
-/// A release without `language` blocks. A constraint that allows it is ineffective, because it cannot parse the block.
+/// A release without `language` blocks. It cannot parse such a block, so a constraint that allows it is ineffective.
 const LAST_UNSUPPORTED: &str = "1.11.0";
 
 pub(super) fn language(block: &mut Reader<'_>) {
@@ -126,6 +126,7 @@ impl ModuleBuilder {
         }
         self.diags.extend(diags);
 
+        // An override file may replace the module's block, so only a second block in that file is a duplicate.
         let is_duplicate = if self.overriding {
             std::mem::replace(&mut self.overridden.encryption, true)
         } else {

@@ -41,8 +41,8 @@ impl Tracker {
 
     /// Compares each Workspace with its record, and adds the new records and messages to `status`.
     ///
-    /// Returns when a message becomes due if no Workspace changes. If the caller does not store `status`, the next call
-    /// queues the same messages again.
+    /// Returns the time at which the next message becomes due, assuming that no Workspace changes. If the caller does
+    /// not store `status`, the next call queues the same messages again.
     pub(super) fn observe(
         &mut self,
         status: &mut NotifierStatus,
@@ -54,6 +54,7 @@ impl Tracker {
         if self.rules.is_chat {
             withdraw_requests(status, workspaces, &mut records, now);
         }
+        // If one reminder is due in a chat, others are sent early, so that they share its summary.
         let joins_reminders = self.rules.is_chat && self.is_any_reminder_due(workspaces, &records, now);
 
         // If there are too many Workspaces, those that already have a record take precedence. A Workspace that lost its
@@ -65,6 +66,7 @@ impl Tracker {
 
         let queued_before = status.outbox.len();
         let mut timers = std::mem::take(&mut self.timers);
+        // The Workspaces with a failure that is still in its grace period, and so is not reported yet.
         let mut expecting_failure = BTreeSet::new();
         let mut due: Option<Timestamp> = None;
         for (name, facts) in workspaces {
@@ -86,9 +88,10 @@ impl Tracker {
             let next = comparison.compare(record, timers.remove(&facts.uid).unwrap_or_default());
 
             // If the messages do not fit into the outbox, the transition is deferred: the record stays unchanged, so a
-            // later call finds the transition again. During a long outage, that would hide the events that end in the
-            // meantime. A Webhook whose deliveries are failing therefore does not defer, and `push` records the
-            // messages as failed.
+            // later call finds the transition again.
+            //
+            // During a long outage, deferring would hide every event that ends before the outbox has space. A Webhook
+            // whose deliveries are failing therefore does not defer, and `push` records its messages as failed.
             let can_defer = self.rules.is_chat || status.last_error.is_none();
             if !can_defer || status.outbox.len() + next.messages.len() <= MAX_QUEUED {
                 record = next.record;
@@ -124,7 +127,7 @@ impl Tracker {
         })
     }
 
-    /// The IDs of the messages for the next request. For a chat service, `status` must have just been observed.
+    /// The IDs of the messages for the next HTTP request. For a chat service, call `observe` with `status` first.
     pub(super) fn batch(&self, status: &NotifierStatus) -> BTreeSet<String> {
         match &self.batcher {
             Some(batcher) => batcher.next(&status.outbox),
@@ -138,16 +141,17 @@ impl Tracker {
     }
 }
 
-/// Removes the queued requests for approval whose plans no longer await it.
+/// Removes each queued request for approval whose plan no longer awaits approval.
 ///
-/// The record is changed so that a removed request counts as unreported, in case the same plan awaits approval again.
+/// Also resets the Workspace's record, so that the request is sent if the same plan awaits approval again.
 fn withdraw_requests(
     status: &mut NotifierStatus,
     workspaces: &BTreeMap<String, WorkspaceFacts>,
     records: &mut BTreeMap<&str, Record>,
     now: Timestamp,
 ) {
-    // The first message holds the claim or the backoff, and nothing is sent before that ends.
+    // The first message's `next_attempt_at` pauses the whole outbox during a delivery or a backoff. Nothing is sent
+    // before that time, so nothing has to be withdrawn yet.
     let paused_until = status
         .outbox
         .first()
@@ -176,7 +180,8 @@ fn withdraw_requests(
     });
     status.outbox.reverse();
 
-    // The record of a denial, or of a request that stays, must not be cleared.
+    // Reset the records of the withdrawn requests. A record is left unchanged if its Workspace still has a queued
+    // request, or if the plan was or is denied.
     for (facts, is_reminder) in withdrawn {
         if let Some(record) = records.get_mut(facts.uid.as_str())
             && !current.contains(&facts.uid)

@@ -25,7 +25,8 @@ use serde::de::DeserializeOwned;
 use super::model::{memory::Memory, request::TrackedRequest, size_limit};
 use crate::task::Task;
 
-/// Loads the objects, and afterwards follows changes by other writers.
+/// Updates the PullRequests in `memory`. Lists all of them if they are not loaded yet. Then reads again each one that
+/// `changed` names, because another writer may have edited or deleted it.
 pub(super) async fn refresh(
     task: &Task,
     memory: &mut Memory,
@@ -76,8 +77,9 @@ fn track(task: &Task, mut object: PullRequest) -> TrackedRequest {
 fn take_other_version(request: &mut TrackedRequest, current: TrackedRequest) {
     let known_mac = request.object.status.as_ref().map(|status| &status.mac);
     match &current.object.status {
-        // A new MAC means that another replica has written the status, which replaces everything that this task knows.
-        // With the same MAC, the status can differ only in its obstacles, which the MAC omits and an older CRD prunes.
+        // A new MAC means that another replica has written the status, so `current` replaces the tracked request. With
+        // the same MAC, only the obstacles can differ: the MAC omits them, because an older CRD prunes them. The task
+        // then keeps its own status.
         Some(status) if Some(&status.mac) != known_mac => *request = current,
         _ => request.object = current.object,
     }
@@ -184,7 +186,7 @@ pub(super) async fn approvals(task: &Task, request: &TrackedRequest) -> kube::Re
     Ok(approvals)
 }
 
-/// Deletes the approvals that are not later than `until`. Rejections remain in force.
+/// Deletes the pull request's approvals that were created at or before `until`. Rejections remain in force.
 pub(super) async fn withdraw_approvals(
     task: &Task,
     request: &TrackedRequest,

@@ -1,8 +1,9 @@
 //! The Secret through which the operator and a Job communicate.
 //!
-//! The Secret holds the whole run, so any replica can continue it. A Workspace has at most one, apart from those of its
-//! previews. It exists from the start of a run until its result is in the status. Neither side needs the other to be
-//! running, except to read shared outputs and the provider cache.
+//! The Secret holds the whole run, so any replica can continue the run. A Workspace has at most one such Secret for its
+//! own runs, and its previews have separate ones. The Secret exists from the start of a run until the result is in the
+//! status. The operator and the Job need not be running at the same time, except when the Job reads shared outputs or
+//! uses the provider cache.
 //!
 //! A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
 
@@ -85,7 +86,7 @@ pub fn decode<T: DeserializeOwned>(secret: &Secret, key: &str) -> Option<T> {
     rmp_serde::from_slice(entry(secret, key)?).ok()
 }
 
-/// A merge patch that sets one key, and fails on any other Secret of the same name.
+/// A merge patch that sets one key. It includes the UID, so it fails if another Secret has replaced this one.
 pub fn patch(secret: &Secret, key: &str, value: &impl Serialize) -> Value {
     json!({"metadata": {"uid": secret.metadata.uid}, "data": {key: encode(value)}})
 }

@@ -1,4 +1,7 @@
-//! Serializes the locations of a bundle's modules. A preview receives a loaded bundle, and no credentials to load it again.
+//! Serializes the locations of the modules in a *bundle*, the set of files that a run receives.
+//!
+//! A preview receives a bundle whose modules are already loaded, and has no credentials to load them again. The
+//! locations must therefore be sent with the bundle.
 
 use std::sync::Arc;
 

@@ -117,17 +117,18 @@ pub struct FetchRequest {
     /// Whether the pins come from the state's record, which a tenant can edit, instead of the authenticated status.
     #[serde(default)]
     pub has_untrusted_pins: bool,
-    /// The last fetch, if it is valid for `key`.
+    /// The result of the last fetch, if that result is valid for `key`.
     pub fetched: Option<FetchedRevision>,
-    /// What this fetch is for. The MAC of its result covers it.
+    /// The inputs that determine what this fetch downloads. The MAC of the fetch's result covers them.
     pub key: SourceKey,
-    /// The MAC in `status.source.seal` at the time of the request. If the status has another when the fetch ends,
-    /// another replica has recorded a fetch, and this result is discarded.
+    /// The MAC in `status.source.seal` at the time of the request. If the status has a different MAC when the fetch
+    /// ends, another replica has recorded a fetch in the meantime, and the result of this fetch is discarded.
     pub previous_mac: Option<String>,
     /// A keyed hash of the request, including its credentials. Backoff applies only to identical attempts.
     pub attempt: String,
     /// The value of the `ashlar.dev/upgradeModules` annotation.
     pub upgrade: Option<String>,
+    /// The variable and backend files that the spec lists.
     #[serde(default)]
     pub listed: ListedFiles,
     /// Whether a module without a pin is an error, so that an anonymous author cannot cause downloads.
@@ -146,7 +147,8 @@ pub struct FetchRequest {
     /// Whether a user requested the fetch, which then does not wait for an earlier download.
     #[serde(skip)]
     pub is_requested: bool,
-    /// The branches of dependencies that may be the source's own branch under another name. The fetch compares them.
+    /// The branches of dependencies that may be the source's own branch under another name. For example, one Workspace
+    /// names `main`, and another follows the default branch. The fetch asks the Git server whether they are the same.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub possible_aliases: BTreeSet<Branch>,
 }

@@ -48,7 +48,8 @@ pub trait Executor: Send + Sync {
     /// Discards a finished run after its result has been recorded.
     async fn remove(&self, run: &RunInfo) -> Result<(), ExecutorError>;
 
-    /// Discards the unconfirmed runs of earlier Workspaces with this name. It covers deletions that the watch missed.
+    /// Discards the runs that await confirmation and belong to a deleted Workspace with this name. This handles the
+    /// deletions that the watch missed. `current_uid` identifies the Workspace that has the name now, if any.
     async fn reject_orphans(&self, namespace: &str, name: &str, current_uid: Option<&str>);
 
     /// Stops and discards the Job of a deleted Workspace with this name.

@@ -39,8 +39,10 @@ pub(super) fn outside(
         .collect()
 }
 
-/// What a reference refers to. `module.a.b` normally selects the output `b`. But if the call has `for_each`, `b` is an
-/// instance key that any output can follow, so the result then selects no particular output.
+/// The object that a reference refers to.
+///
+/// `module.a.b` normally selects the output `b`. If the module call has `for_each`, `b` is an instance key instead. The
+/// expression can then read any output of that instance, so the result names no particular output.
 fn subject(tree: &Tree, module: &Module, mut reference: Reference<'_>) -> Subject {
     if let Subject::Module { call, output } = &mut reference.subject
         && reference.key == InstanceKey::None

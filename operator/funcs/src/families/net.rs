@@ -130,7 +130,8 @@ impl Network {
         self.bits == V6_BITS && self.is_v4()
     }
 
-    /// The first and last addresses. Those of an IPv4 network are IPv4-mapped, so that both notations compare equal.
+    /// The first and last addresses. IPv4 addresses are converted to IPv4-mapped ones, so that both notations of a
+    /// network compare equal.
     fn bounds(self) -> [u128; 2] {
         let first = if self.bits == V4_BITS {
             MAPPED_PREFIX << V4_BITS | self.address
@@ -263,8 +264,8 @@ fn cidr_host(args: &Args<'_>) -> Result<Value, FuncError> {
     let network = network_argument(args)?;
 
     let size = IBig::from(network.host_mask()) + IBig::ONE;
-    // A number within the network's size selects a host, and a negative one counts from the end. A larger number is
-    // also accepted if its low 64 bits pass the check as a signed number: see `low_word`.
+    // A number within the network's size selects a host, and a negative one counts from the end. As in Terraform, a
+    // larger number is also accepted if its low 64 bits, read as a signed number, are less than the size.
     let host = if (-&size..size.clone()).contains(&number) {
         number & IBig::from(network.host_mask())
     } else if number >= size && IBig::from(low_word(&number).cast_signed()) < size {
@@ -320,7 +321,8 @@ fn cidr_subnets(args: &Args<'_>, dialect: Dialect) -> Result<Value, FuncError> {
     let network = network_argument(args).map_err(|error| error.at(0))?;
     let bits = network.bits;
 
-    // The offsets of the unallocated addresses. Terraform finds no space in a network that is mapped or starts at zero.
+    // The offsets of the unallocated addresses. As in Terraform, a network has no free space if it is IPv4-mapped or
+    // starts at address zero.
     let mut free = if network.is_mapped() || network.address == 0 {
         0..0
     } else {

@@ -76,7 +76,8 @@ impl Pull {
         };
 
         // With Gitea's AGit flow, a user without push access opens a pull request whose head is in the target
-        // repository. Only its empty label distinguishes it from a branch, and it counts as a fork.
+        // repository. Such a pull request counts as a fork. Only the empty label distinguishes its head from an
+        // ordinary branch.
         let is_agit = provider == GitProvider::Gitea && self.head.label.as_deref().is_none_or(str::is_empty);
         let id = |branch: &Branch| branch.repo.as_ref().map(|repository| repository.id);
         let is_same_repository = id(&self.head).is_some() && id(&self.head) == id(&self.base);
@@ -208,8 +209,8 @@ impl CombinedStatus {
     }
 }
 
-/// The states of the contexts that start with `prefix`. Only GitHub ignores case, and its contexts are returned with
-/// the spelling of `prefix`.
+/// The state of each commit status whose *context*, or name, starts with `prefix`. GitHub ignores the case of contexts,
+/// so there the prefix matches in any case. The returned keys always begin with `prefix` as it was given.
 pub(super) fn states(
     statuses: &[Status],
     provider: GitProvider,

@@ -26,7 +26,7 @@ pub struct Drifted {
 }
 
 impl Plan {
-    /// The drift that this plan acts on. A provider that turns null into an empty value, or the reverse, causes none.
+    /// The drift that this plan reverts or records. A change from null to an empty value, or the reverse, is not drift.
     pub fn relevant_drift(&self, schemas: &Schemas) -> Vec<Drifted> {
         let current = self.changes.iter().filter(|change| change.deposed.is_none());
         let planned: BTreeMap<_, _> = current.map(|change| (&change.address, change)).collect();
@@ -60,7 +60,8 @@ impl Plan {
         drifted.collect()
     }
 
-    /// Whether the plan only reverts this drift and updates values that are unknown as a result.
+    /// Whether `drift` explains the whole plan: each change either reverts that drift, or updates a value that the
+    /// revert makes unknown.
     pub fn is_explained_by(&self, drift: &[Drifted], schemas: &Schemas) -> bool {
         if self.options.mode == Mode::RefreshOnly {
             return true;
@@ -129,8 +130,8 @@ impl Change {
     /// The dotted paths of empty blocks that replace each other, as when `action { allow {} }` becomes
     /// `action { block {} }`. Sensitive blocks are left out, because the paths would reveal their content.
     ///
-    /// An empty block that only appears or only disappears is not a swap. The legacy SDK causes both without a remote
-    /// change.
+    /// An empty block that only appears or only disappears is not a swap. Providers that use the legacy SDK add and
+    /// remove such blocks although the remote object has not changed.
     pub fn swapped_blocks(&self, schemas: &Schemas) -> BTreeSet<String> {
         let mut paths = BTreeSet::new();
         if let Some(schema) = schema_of(self, schemas) {
@@ -156,7 +157,7 @@ fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, pa
         let old_blocks = blocks_in(&old, nested.nesting);
         let new_blocks = blocks_in(&new, nested.nesting);
         if !nested.block.blocks.is_empty() {
-            // The elements of a set have no keys, so those that only one side has are paired by position.
+            // The elements of a set have no keys. Skip those that are on both sides, and pair the rest by position.
             let is_set = nested.nesting == Nesting::Set;
             let old_changed = old_blocks
                 .iter()

@@ -26,7 +26,8 @@ enum RuleOutcome {
 impl Rules {
     /// Returns the rules that match or are inconclusive, and the `autoWhen` expressions that are not true.
     ///
-    /// A rule whose check would have to run is inconclusive.
+    /// A rule can have a *check*, a container that examines the plan if the rule matches. This function runs no checks,
+    /// so it reports such a rule as inconclusive if the rule matches.
     pub fn evaluate(&self, plan: &Json, namespace: &str, name: &str) -> Vec<RuleResult> {
         let (mut results, required_checks) = self.evaluate_with_checks(plan, namespace, name);
 
@@ -42,7 +43,8 @@ impl Rules {
         results
     }
 
-    /// Like [`Self::evaluate`], but a rule whose check has to run has no result. The second list names it as `POLICY/RULE`.
+    /// Like [`Self::evaluate`], but returns no result for a matching rule that has a check. The second list names each
+    /// such rule as `POLICY/RULE`, so that the caller can run its check.
     pub fn evaluate_with_checks(
         &self,
         plan: &Json,
@@ -85,7 +87,8 @@ impl Rules {
         findings
     }
 
-    /// Adds a result for each expression that is not true. They share one cost limit, because a tenant controls them.
+    /// Adds a result for each `autoWhen` expression that is not true. A tenant writes these expressions, so all of them
+    /// share one cost limit.
     fn evaluate_auto_when(&self, document: &Document, cost_limit: u64, findings: &mut RuleFindings) {
         let evaluator = Evaluator::new(cost_limit);
         for (index, text) in self.auto_when.iter().enumerate() {
@@ -192,8 +195,8 @@ fn evaluate_for_changes(
     }
 }
 
-/// Whether to report `error` instead of the `earlier` one. Any other error replaces one about an unknown value, because it
-/// would remain once the value is known.
+/// Whether to report `error` instead of the `earlier` one. An error about an unknown value has the lowest priority,
+/// because it disappears once the value is known, and other errors do not.
 fn takes_precedence(error: &EvaluationError, earlier: &EvaluationError) -> bool {
     earlier.kind == ErrorKind::UnknownValue && error.kind != ErrorKind::UnknownValue
 }

@@ -165,10 +165,12 @@ pub(crate) fn select_evictions(
         *count <= limits.per_tenant
     });
 
-    // Order the processes from most to least worth keeping. Those of the tenant that ran last come first, because an
-    // apply often follows its plan. The others follow, oldest first. Evicting the least recently used process would not
-    // work: if more tenants run in turn than fit into the pool, that process is always the next one needed. The age limit
-    // eventually frees the places of the oldest processes for other tenants.
+    // Order the processes from most to least worth keeping. The processes of the tenant that ran last come first,
+    // because an apply often follows its plan. The others follow, oldest first.
+    //
+    // Evicting the least recently used process would not work. If three tenants run in turn and only two fit into the
+    // pool, that process is always the next one needed. Keeping the oldest processes lets some tenants reuse theirs,
+    // and the age limit eventually frees those places for other tenants.
     let latest = remaining.first().map(|process| process.tenant);
     // The key of the latest tenant's processes is `None`, which sorts first.
     remaining.sort_by_key(|process| (Some(process.tenant) != latest).then_some(Reverse(process.age)));

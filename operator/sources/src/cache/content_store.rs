@@ -144,8 +144,8 @@ impl ContentStore {
         self.prune_index(entry_path)
     }
 
-    /// Removes the unlocked staging directories that have expired, and returns the other unlocked ones, which may be in
-    /// use on another machine.
+    /// Removes the staging directories that are unlocked and have expired. Returns the unlocked staging directories
+    /// that remain, because another machine may still be using them.
     fn remove_abandoned(&self) -> io::Result<Vec<PathBuf>> {
         let mut retained = Vec::new();
         for entry in fs::read_dir(&self.root)? {
@@ -169,8 +169,8 @@ impl ContentStore {
         Ok(retained)
     }
 
-    /// Evicts unused entries until `bytes` more would fit in `max_bytes`, as far as possible. Returns the size of the
-    /// remaining entries and unlocked staging directories.
+    /// Evicts unused entries until the store has space for another `bytes` within `max_bytes`, or until no unused entry
+    /// is left. Returns the size of the remaining entries and unlocked staging directories.
     pub fn evict_for(&self, bytes: u64, max_bytes: u64) -> io::Result<u64> {
         fs::create_dir_all(&self.root)?;
         let retained = self.remove_abandoned()?;
@@ -255,8 +255,8 @@ impl ContentStore {
         for entry in entries {
             let entry = entry?;
             let value = fs::read(entry.path()).unwrap_or_default();
-            let entry_path = serde_json::from_slice(&value).ok().and_then(&entry_path);
-            let has_entry = entry_path.is_some_and(|entry_path| entry_path.is_dir());
+            let target = serde_json::from_slice(&value).ok().and_then(&entry_path);
+            let has_entry = target.is_some_and(|target| target.is_dir());
             if !has_entry && is_older_than(&entry, GRACE_SECONDS) {
                 let _ = fs::remove_file(entry.path());
             }

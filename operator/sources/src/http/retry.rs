@@ -23,7 +23,7 @@ const FIRST_DELAY: Duration = Duration::from_millis(500);
 /// A response with a longer `Retry-After` is not retried.
 const MAX_DELAY: Duration = Duration::from_secs(30);
 
-/// A request that passed the address checks, with its remaining retries.
+/// A request whose destination has passed the address checks of the egress policy, with its remaining retries.
 pub(super) struct Attempts {
     pub(super) client: reqwest::Client,
     pub(super) url: Url,
@@ -33,6 +33,7 @@ pub(super) struct Attempts {
     pub(super) limits: Limits,
     /// The numbers of the remaining retries, counted from 0.
     pub(super) retries: Range<u32>,
+    /// If set, limits the memory of the large responses that are read concurrently.
     pub(super) turns: Option<Turns>,
 }
 

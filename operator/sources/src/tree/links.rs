@@ -17,8 +17,9 @@ impl TreeBuilder {
         // A link can point to another link, or to a directory with links, so this takes several passes. Dangling links
         // are dropped, because reading them would fail anyway.
         //
-        // A directory is normally copied only after its own links. If a pass resolves nothing, those links are dangling
-        // or wait for each other, so the next pass copies one directory without them.
+        // A link to a directory normally waits until the links inside that directory are resolved. If a pass resolves
+        // nothing, the remaining links are dangling or wait for each other. The next pass then copies one directory
+        // without its unresolved links.
         let mut wait_for_links = true;
         for _ in 0..MAX_LINK_DEPTH {
             let before = pending.len();
@@ -42,8 +43,10 @@ impl TreeBuilder {
         })
     }
 
-    /// Copies a link's target to `path`, or omits an unsafe link. Returns false if the target does not exist yet or,
-    /// with `wait_for_links`, is a directory that contains `pending` links.
+    /// Copies a link's target to `path`, or omits the link if it leaves the package or creates a cycle.
+    ///
+    /// Returns false if the link must be tried again, because its target does not exist yet. With `wait_for_links`,
+    /// also returns false if the target is a directory that contains `pending` links.
     fn materialize_link(
         &mut self,
         path: &str,
@@ -101,7 +104,8 @@ impl TreeBuilder {
         Ok(())
     }
 
-    /// Omits a symbolic link. `problem` completes a sentence about it.
+    /// Omits a symbolic link, and records the reason in a marker file. `problem` continues the sentence "The symbolic
+    /// link PATH".
     fn omit_link(&mut self, path: &str, problem: &str) -> Result<()> {
         self.omitted_links.insert(path.to_owned());
         let message = format!(

@@ -1,4 +1,5 @@
-//! Finds the signs that a module has several Terraform workspaces. `spec.terraformWorkspace` cannot be corrected later.
+//! Finds the signs that a module has several Terraform workspaces. The right one must be chosen when the Workspace is
+//! created, because `spec.terraformWorkspace` cannot be changed later.
 //!
 //! `create` turns a sign into a note that asks for `--terraform-workspace`. With `--recursive`, it may guess the
 //! workspace from the name of the environment instead.
@@ -20,7 +21,7 @@ const SCRIPTS: &str = "*.md *.mk *.ps1 *.sh *.yaml *.yml *.envrc *Jenkinsfile *M
 
 /// A sign that a module uses Terraform workspaces.
 pub(super) enum WorkspaceHint {
-    /// The module has no state in the default workspace.
+    /// The module uses HCP Terraform without naming one workspace there, so it has no default workspace.
     Required,
     /// The module or its directory shows the use of workspaces. The text is a sentence that describes the evidence.
     Module(String),

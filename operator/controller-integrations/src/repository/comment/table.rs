@@ -12,10 +12,10 @@ pub(super) struct TableRow<'a> {
     pub(super) cells: Vec<String>,
 }
 
-/// Returns the table, in which many equal rows become one, and a collapsed table with every row. The second is empty unless
-/// rows were combined.
+/// Returns two tables. In the first, more than `MAX_NAMES` equal rows are combined into one row that counts their
+/// Workspaces. The second table is collapsed and lists every row. It is empty if no rows were combined.
 ///
-/// Rows are compared without the cell at the index `ignored_cell`.
+/// The comparison of rows ignores the cell at the index `ignored_cell`, and a combined row leaves that cell empty.
 pub(super) fn sections(
     title: &str,
     header: &str,
@@ -32,7 +32,7 @@ pub(super) fn sections(
         (cells, index)
     });
 
-    // The text of each visible row, after the index that restores the original order.
+    // Each row of the first table, as its index in `rows` and its text. Sorting by the index restores the order.
     let mut shown = Vec::new();
     for (cells, indexes) in combine(keyed) {
         match indexes.len() {

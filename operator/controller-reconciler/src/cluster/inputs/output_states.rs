@@ -19,13 +19,16 @@ struct ReadKey {
     account: Option<String>,
 }
 
-/// Reads each state once. Its clones share their reads, and must serve the Workspaces of only one namespace, because a
-/// read is identified by the name of its ServiceAccount, without the namespace.
+/// Reads each state once. Clones share their reads.
+///
+/// Use one instance only for the Workspaces of one namespace. A `ReadKey` has only the name of the ServiceAccount, so
+/// accounts with the same name in different namespaces would share a read.
 #[derive(Clone, Default)]
 pub struct OutputStates(Arc<OnceMap<ReadKey, Result<Arc<Recovered>, Diags>>>);
 
 impl OutputStates {
-    /// Returns the state without its resources. `client` has the permissions of the ServiceAccount `account`, or else the operator's.
+    /// Returns the state of `producer`, without its resources. `client` has the permissions of the ServiceAccount
+    /// `account`, or those of the operator if `account` is `None`.
     pub(crate) async fn read(
         &self,
         client: &Client,

@@ -1,10 +1,15 @@
 //! Decides whether the destroy of a Workspace can finish in a terminating namespace. Pure.
 //!
-//! It cannot if it needs something to be created there: a Job, a PlanApproval or a token. Nor can it if a rule denies it, a resource
-//! has `prevent_destroy`, or it waits for a Workspace that outlives the namespace. A wait that an edit of the spec ends, such as
-//! `approvedPlan`, `suspend` or `deletionProtection`, is no obstacle. There is no plan yet, so a rule counts unless
-//! [`may_match_destroy`] or the resource types in the state show that it cannot match.
+//! The destroy cannot finish in any of these cases, each of which is an *obstacle*:
 //!
+//! - It needs a new Job, PlanApproval or token. Kubernetes creates nothing in a terminating namespace.
+//! - A rule denies it, or a resource has `prevent_destroy`.
+//! - It waits for a dependent Workspace that outlives the namespace.
+//!
+//! There is no plan yet, so a rule is assumed to match unless [`may_match_destroy`] or the resource types in the state
+//! show that it cannot.
+//!
+//! A wait for `approvedPlan`, `suspend` or `deletionProtection` is no obstacle, because a user can still edit the spec.
 //! Another Workspace that names the same state is no obstacle either, because it is deleted with the namespace.
 
 use std::collections::BTreeSet;
@@ -22,7 +27,7 @@ use crate::cluster::{
 
 /// The types of the providers that read `KUBE_CONFIG_PATH`.
 const KUBERNETES_PROVIDERS: [&str; 3] = ["kubernetes", "helm", "kubectl"];
-/// How many Workspaces a message names. It omits the total, so that it rarely changes in a large namespace.
+/// How many Workspaces a message names. The message omits their total, so that it rarely changes in a large namespace.
 const MAX_NAMED: usize = 5;
 
 /// The facts about a Workspace whose deletion would destroy something.
@@ -37,7 +42,7 @@ pub(super) struct Destroy {
     requires_approvals: bool,
     /// Whether a plan refreshes the state first. Otherwise, a destroy plan also lists the moves of its objects.
     refreshes: bool,
-    /// What the spec needs a token for.
+    /// The spec field that requires a ServiceAccount token, if any.
     token_use: Option<&'static str>,
 }
 
@@ -48,7 +53,7 @@ pub(super) struct DestroyContext<'a> {
     pub(super) rules: &'a [(&'a str, &'a PolicyRule)],
     /// The resource types in the state, if they are known.
     pub(super) types: Option<&'a BTreeSet<String>>,
-    /// Whether the removal of a resource may trigger an action.
+    /// Whether the removal of a resource may trigger a Terraform `action` block.
     pub(super) may_invoke: bool,
     /// One of [`Destroy::configs`] that has a token.
     pub(super) token_config: Option<&'a ProviderConfigRef>,
@@ -124,7 +129,7 @@ impl Destroy {
         ))
     }
 
-    /// The actions that the destroy can have in addition to `delete` and `forget`.
+    /// The kinds of change that the destroy plan can have in addition to `delete` and `forget`.
     pub(super) fn further_actions(&self, may_invoke: bool) -> Vec<ChangeAction> {
         let mut actions = Vec::new();
         if !self.refreshes {
@@ -137,7 +142,8 @@ impl Destroy {
     }
 
     fn may_match(&self, rule: &PolicyRule, context: &DestroyContext<'_>) -> bool {
-        // The state does not list the types of actions.
+        // The state does not list the types of Terraform actions, so the types cannot rule out a match on an
+        // invocation.
         let may_select_action = context.may_invoke && selects_invocations(rule);
         if !may_select_action && !may_select_resource(rule, context.types) {
             return false;
@@ -153,7 +159,8 @@ impl Destroy {
     }
 }
 
-/// The dependencies in other namespaces whose destroys would wait until a user deletes or changes this Workspace.
+/// This Workspace's dependencies in other namespaces. A dependency is destroyed after its dependents, so their destroys
+/// would wait until a user deletes or changes this Workspace.
 pub(super) fn foreign_dependencies(workspace: &Workspace) -> BTreeSet<String> {
     let Some(status) = &workspace.status else {
         return BTreeSet::new();
@@ -190,7 +197,7 @@ pub(super) fn has_token(files: &[CredentialFile]) -> bool {
     files.iter().any(|file| file.service_account_token.is_some())
 }
 
-/// What the Workspace needs a token for. The default kubeconfig counts only if a provider reads it.
+/// The spec field that requires a ServiceAccount token. The default kubeconfig counts only if a provider reads it.
 fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static str> {
     if has_token(&spec.credential_files) {
         return Some("spec.credentialFiles");
@@ -206,7 +213,8 @@ fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static 
 
 /// Whether the rule can deny the destroy of any Workspace in the namespace, or require PlanApprovals for it.
 ///
-/// A `Warn` rule cannot: if it is inconclusive, `spec.approval.approvedPlan` approves the plan.
+/// A `Warn` rule does neither. If it is inconclusive, the plan needs approval, but `spec.approval.approvedPlan` can
+/// give that approval without a PlanApproval.
 pub(super) fn may_block_some_destroy(
     rule: &PolicyRule,
     namespace: &str,

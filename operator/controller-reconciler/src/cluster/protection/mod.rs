@@ -2,11 +2,12 @@
 //!
 //! | Annotation | Meaning | Effect |
 //! |---|---|---|
-//! | `has-workspaces` | A Workspace is not finalized yet | A terminating namespace keeps its inputs |
-//! | `deletion-blocked` | A destroy could not finish there, and why | The namespace cannot be deleted |
+//! | `has-workspaces` | A Workspace still needs cleanup | Secrets and other inputs outlast the Workspaces |
+//! | `deletion-blocked` | Why a destroy could not finish during deletion | The namespace cannot be deleted |
 //!
-//! Every replica computes them from its own watches, and writes a difference conditionally. Each Helm release has its own prefix,
-//! so shards do not interfere, and the annotations of an uninstalled release have no effect. An idle cluster costs no requests.
+//! Every replica computes the annotations from its own watches. It patches a namespace only if they differ, and only if
+//! the namespace's resource version is unchanged, so an idle cluster costs no requests. Each Helm release has its own
+//! annotation prefix, so shards do not interfere, and the annotations of an uninstalled release have no effect.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -169,13 +170,15 @@ impl NamespaceProtection {
         self.view.lock().schedule(namespace, Instant::now() + delay);
     }
 
-    /// Returns the delay after which the namespace must be checked again, even if no watch reports a change.
+    /// Updates the namespace's annotations once. Returns the delay after which they must be checked again, even if no
+    /// watch reports a change.
     async fn try_update(&self, namespace: &str) -> kube::Result<Option<Duration>> {
         let update = self.view.lock().update(&self.settings, namespace, Instant::now());
         let Some(mut update) = update else {
             return Ok(None);
         };
 
+        // A released Workspace counts as gone only for `RELEASE_TIME`, because the removal of its finalizer can fail.
         let mut recheck = (!update.released.is_empty()).then_some(RELEASE_TIME);
 
         // The watch may lag, so ask the API server before removing the protection.
@@ -195,7 +198,8 @@ impl NamespaceProtection {
         Ok(recheck)
     }
 
-    /// Whether the API server has an unfinalized Workspace in the namespace, other than those with the `released` UIDs.
+    /// Whether the API server has a Workspace in the namespace that the operator has not finalized. The Workspaces with
+    /// the `released` UIDs are ignored, because their finalizers are about to be removed.
     async fn has_workspaces(&self, namespace: &str, released: &[String]) -> kube::Result<bool> {
         let api = Api::<Lenient<Identity<Workspace>>>::namespaced(self.client.clone(), namespace);
         let params = ListParams {

@@ -51,12 +51,13 @@ impl Forecast {
 /// The preview of one pull request for one Workspace.
 pub struct ForecastSubject<'a> {
     pub request: &'a PullRequestSpec,
-    /// The results of its rules and checks must be complete, and come from the current rules.
+    /// The Workspace's entry in the pull request's status. The results of its rules and checks must be complete, and
+    /// come from the current rules.
     pub entry: &'a WorkspacePreview,
     /// The drift in the entry's plan.
     pub drift: Option<DriftStatus>,
-    /// All entries of the pull request. Those of the Workspace's dependencies must already have their
-    /// obstacles.
+    /// The pull request's entries for all Workspaces. The entries of this Workspace's dependencies must already have
+    /// their obstacles.
     pub previews: &'a [WorkspacePreview],
 }
 
@@ -65,9 +66,11 @@ pub struct ForecastFacts<'a> {
     pub workspace: &'a Workspace,
     pub admission: &'a Admission,
     pub policies: &'a Result<Policies, String>,
+    /// The Workspace's PlanApprovals. These are not the reviews on the Git host.
     pub reviews: &'a Result<Vec<Review>, String>,
+    /// The state of the Workspace's dependencies.
     pub upstream: &'a Result<Upstream, String>,
-    /// Whether the source is a Flux source, and that of the last apply was not.
+    /// Whether the Workspace has switched to a Flux source since its last apply.
     pub is_new_to_flux: &'a Result<bool, String>,
     /// The PullRequests that have a plan for the Workspace. Their statuses must be authentic.
     pub requests: Vec<PullRequest>,
@@ -153,8 +156,8 @@ impl ForecastFacts<'_> {
         Some(change_set::essential(&shared))
     }
 
-    /// The decisions that would count if `request` were merged. Reviews on the Git host are read only after a
-    /// merge.
+    /// The approvals and rejections that would count if `request` were merged. They do not include reviews on the Git
+    /// host, which are read only after a merge.
     fn decisions(&self, request: &PullRequestSpec, workspace: &str) -> Decisions {
         let mut reviews = self.reviews.clone();
         let mut merged = MergedRequests::default();
@@ -202,8 +205,9 @@ fn accepts_reviews(mut observed: Observation) -> bool {
     assessment.approvals.method == ApprovalMethod::PullRequestReviews && assessment.at_gate().is_none()
 }
 
-/// Reports a source that has stopped working, which keeps the merge from being fetched unless the merge fixes it. A
-/// source that has never worked is not reported, because it usually lacks a directory that the pull request adds.
+/// Reports a source that was fetched before, but fails now. The Workspace then cannot fetch the merge, unless the merge
+/// fixes the failure. A source that has never worked is not reported, because it usually lacks a directory that the
+/// pull request adds.
 fn source_problem(workspace: &Workspace) -> Option<String> {
     let view = StatusView::of(workspace);
     view.failed_source()?;

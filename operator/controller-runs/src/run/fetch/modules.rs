@@ -52,8 +52,10 @@ pub(super) struct ModuleLoader<'a> {
     fetcher: SharedFetcher,
     deadline: Instant,
     pub(super) remote: RemoteModules,
+    /// The files that are not in the source cache, such as those of an inline source.
     in_memory: Arc<Bundle>,
-    /// The directory of each child module, relative to the root module. Unlike the tree, it includes modules with errors.
+    /// The directory of each child module, relative to the root module. Unlike the loaded module tree, this map
+    /// includes the modules that have errors.
     pub(super) directories: BTreeMap<Module, Arc<str>>,
     pub(super) mounts: Vec<Mount>,
     /// The paths that were read in the package of the root module.
@@ -164,7 +166,8 @@ impl<'a> ModuleLoader<'a> {
             self.error = Some(FetchError::TooManyPackages);
         }
 
-        // An unreadable module fails the fetch. The plan would have no directory for it, and could not report the cause.
+        // An unreadable module fails the fetch. If the error were left to the plan, the plan would only find that the
+        // module has no directory, and could not report the cause.
         self.remote
             .add(call, content, pin, self.dialect)
             .map_err(|diags| {
@@ -206,7 +209,8 @@ impl<'a> ModuleLoader<'a> {
             })
     }
 
-    /// Fails the whole fetch. Other diagnostics are left for the plan to report.
+    /// Records an error that fails the whole fetch. A diagnostic that does not pass through here does not fail the
+    /// fetch, and the plan reports it later.
     fn fail(&mut self, error: FetchError) -> Diags {
         let diag = Diag::error("Failed to download module", error.to_string());
         self.error = Some(error);

@@ -1,4 +1,4 @@
-//! Lists the secrets that providers receive, and can return without a mark. Pure.
+//! Lists the secrets that providers receive, and that they could return without a sensitive mark. Pure.
 //!
 //! A provider can copy its token to an attribute that is not sensitive, and an output can then refer to that attribute.
 //! `guard` searches the outputs for the secrets that are listed here.
@@ -15,7 +15,8 @@ use ashlar_plan::{Plan, Schemas, objchange::mark_sensitive};
 use ashlar_runner::{credential_fields, is_setting};
 use ashlar_value::{Mark, PathStep, Value};
 
-/// The provider secrets to store with a plan. The apply needs them, because it skips providers without changes.
+/// The provider secrets to store with a plan. The apply does not configure a provider that has no changes, so it can
+/// learn that provider's secrets only from the stored plan. Ephemeral values are never stored.
 pub(in crate::run) fn storable(
     arguments: &BTreeMap<ProviderConfig, Value>,
     schemas: &Schemas,
@@ -60,12 +61,14 @@ pub(in crate::run) fn of_run(
         .values()
         .flat_map(|value| parts(value, is_marked))
         .collect();
+    // `given_again` names the ephemeral variables.
     for name in &plan.given_again {
         let value = inputs.variables.get(&**name).filter(|value| value.sensitive);
         found.extend(value.map(|value| NamedSecret::new(name, &value.text)));
     }
 
     for variable in inputs.secret_env() {
+        // A setting, such as a region or a user name, is not secret itself. Only credentials embedded in it count.
         let texts = if is_setting(&variable.name) {
             credential_fields(&variable.value)
         } else {
@@ -82,7 +85,8 @@ pub(in crate::run) fn of_run(
     found
 }
 
-/// The strings in the outermost parts of a value that are secret, each with the name of its attribute.
+/// Finds the outermost parts of `arguments` that satisfy `is_secret`. Returns the strings in those parts, each with the
+/// name of its attribute.
 pub(super) fn parts(arguments: &Value, is_secret: impl Fn(&Value) -> bool) -> Vec<NamedSecret> {
     let mut found = Vec::new();
     arguments.walk(&mut |path, part| {

@@ -29,7 +29,7 @@
 //! |---|---|
 //! | `preview` | Plans a proposed change, which can never be applied |
 //! | `operation` | Plans an Operation that edits the state |
-//! | `shared_check` | The first attempt of a periodic check, with shared provider processes |
+//! | `shared_check` | The first attempt of a drift check, with shared provider processes |
 //! | `state` | Reads the state, and locks it only when necessary |
 //! | `deadline` | Cancellation and `spec.timeout` |
 
@@ -124,8 +124,8 @@ async fn plan(
     let mut backend = run_until(session, deadline, Box::pin(work))?;
     let records_backend = backend.is_unrecorded() && !session.history.is_read_only;
 
-    // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own
-    // state.
+    // Only the engine sees the state of a trial. The outputs and the plan's *basis*, which records the state's lineage
+    // and serial, still come from the Workspace's own state.
     let work = trial::read(session, state.stored(), params, &mut backend.warning);
     let (trial_state, trial_status) = run_until(session, deadline, Box::pin(work))?.unzip();
     *trial_backend = trial_status;
@@ -136,7 +136,7 @@ async fn plan(
         params.minimal_refresh = None;
     }
 
-    // A periodic check first tries shared provider processes, and ends here if they find no change.
+    // A drift check first tries the provider processes that Workspaces share, and ends here if they find no change.
     let may_share = trial_state.is_none() && backend.warning.is_none() && !records_backend;
     let attempt = async { Ok(may_share && shared_check::finds_no_change(session, state, params).await) };
     let attempted_at = Instant::now();
@@ -147,7 +147,7 @@ async fn plan(
             contents: None,
         });
     }
-    // Sharing must not make a check time out that would succeed without it.
+    // The attempt with shared processes does not count against the timeout, or it could make the drift check fail.
     let deadline = deadline + attempted_at.elapsed();
 
     let work = Box::pin(explain(session, state.slot(), planned_state, params));
@@ -175,15 +175,16 @@ async fn plan(
     } else {
         Access::Read
     };
-    // This is not cancelled, because an interrupted request could leave the state locked.
+    // This call does not use `run_until`, because an interrupted request could leave the state locked.
     state.verify(session, access).await?;
 
     let work = record(session, state, params, explained, identified, &backend);
     run_until(session, deadline, work)
 }
 
-/// After a plan has failed with `error`, records the configuration's destroy settings, such as `prevent_destroy`, with the
-/// state. A later destroy from an earlier configuration must follow them. Does nothing unless the state is locked.
+/// After a plan has failed with `error`, records the configuration's destroy settings, such as `prevent_destroy`, with
+/// the state. A later destroy may use an earlier configuration, and must still follow these settings. Does nothing
+/// unless the state is locked.
 fn keep_protection(
     session: &RunSession,
     deadline: Instant,

@@ -1,9 +1,10 @@
 //! Notices a state that another tool has written to the module's backend since the *cut-over*, which copied the state
 //! from that backend into the Workspace's Secret.
 //!
-//! The serials of the two states advance independently, so versions are compared by content, with the hashes in the
-//! [`Ledger`]. If a plan finds another writer's version, its changes need approval, and its digest covers that version.
-//! An approval therefore accepts only the version that the plan reported.
+//! The serials of the two states advance independently, so versions are compared by the hash of their content. The
+//! [`Ledger`] lists the versions that Ashlar has copied, written or accepted. If a plan finds another writer's version,
+//! the plan needs approval, and its digest covers that version. An approval therefore accepts only the version that the
+//! plan reported.
 
 use ashlar_addr::Mode;
 use ashlar_api::{HCP_CUTOVER_ADVICE, Reason};
@@ -71,7 +72,8 @@ pub(in crate::run) fn is_needed(session: &RunSession, own: &Recovered) -> bool {
     session.settings.backend.is_some() && !is_absent(own)
 }
 
-/// Checks the backend for a plan. A Workspace that would adopt an outdated state Secret fails instead.
+/// Checks the backend for a plan. Another writer's version normally causes only a warning. The plan fails if the
+/// Workspace is about to adopt an existing state Secret that lacks later changes in the backend.
 pub(in crate::run) async fn for_plan(
     session: &RunSession,
     slot: &Slot,
@@ -139,7 +141,8 @@ pub(in crate::run) async fn run(
     }
 }
 
-/// Reads the backend. Returns `None` if it is the state Secret or the replica, which have their own checks.
+/// Reads the backend. Returns `None` if the backend is the state Secret itself, or the *replica*, to which Ashlar
+/// copies the state. Both have their own checks.
 async fn read(
     session: &RunSession,
     configuration: &Configuration,
@@ -156,7 +159,8 @@ async fn read(
     }
 
     let requests = async {
-        // The lock only selects a warning, so a failure to read it must not skip the comparison.
+        // HCP Terraform can still apply unless its workspace is locked. The lock only decides whether to warn, so a
+        // failure to read it must not skip the comparison.
         let may_run =
             backend.is_hcp() && !session.history.is_read_only && !matches!(backend.lock().await, Ok(Some(_)));
         Ok((backend.read().await?, may_run))
@@ -257,7 +261,8 @@ impl BackendCheck {
         matches!(self.found, Some((_, Relation::Equal | Relation::Presumed)))
     }
 
-    /// What a plan appends to its binding, so that its digest covers another writer's version. Otherwise empty.
+    /// The suffix for a plan's *binding*, which is a text that the plan's digest covers. The suffix identifies another
+    /// writer's version, and is empty if the backend has no such version.
     pub(in crate::run) fn binding(&self, session: &RunSession) -> String {
         match &self.found {
             Some((version, Relation::Changed { .. })) => {
@@ -270,7 +275,7 @@ impl BackendCheck {
         }
     }
 
-    /// Whether the plan with this binding was created with knowledge of the backend's version.
+    /// Whether the plan with this binding covers the other writer's version. True if there is no such version.
     pub(in crate::run) fn is_covered_by(&self, session: &RunSession, binding: Option<&str>) -> bool {
         binding.unwrap_or_default().ends_with(&self.binding(session))
     }

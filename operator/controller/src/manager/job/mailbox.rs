@@ -50,7 +50,7 @@ impl Mailbox {
         Ok(Self { api, secret })
     }
 
-    /// Writes the first report, unless the run is cancelled or has one already.
+    /// Writes the first report. Fails if the run is cancelled, or if the Secret already has a report.
     ///
     /// Kubernetes can start two Pods for one Job. The write is conditional, so only one of them executes the run.
     pub(super) async fn claim(&self) -> anyhow::Result<()> {

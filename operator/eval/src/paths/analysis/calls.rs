@@ -17,7 +17,7 @@ use crate::paths::{
     values::{TOP, Text, Values},
 };
 
-/// The content of a larger file is unknown.
+/// The analysis treats the content of a larger file as unknown.
 const MAX_FILE_BYTES: usize = 1 << 20;
 
 impl Analysis<'_> {
@@ -122,6 +122,7 @@ impl Analysis<'_> {
         };
         self.uses.searches.insert(format!("{start}/{}", pattern.text));
 
+        // `TOP` is the placeholder for the absolute path of the source's top directory.
         let is_in_source = !directory.text.starts_with('/') || directory.text.starts_with(TOP);
         if !is_in_source || !directory.is_known() || !pattern.is_known() {
             return Values::unknown();
@@ -163,11 +164,12 @@ impl Analysis<'_> {
         }))
     }
 
-    /// Returns the paths that template variables insert into a rendered file. The text of the file itself counts as a
-    /// document and not as a path, so these paths are returned as separate strings.
+    /// Returns the paths that template variables insert into a rendered file. The analysis treats the rendered text as
+    /// a document and not as a path, so the inserted paths are returned as separate strings. Only variables that can
+    /// lead out of a directory count; see `Text::can_leave`.
     ///
-    /// A template can extend a path, as in `${top}/lambda`, so the result has the words that contain a variable. If there
-    /// are none, it has the variable itself.
+    /// A template can extend a path, as in `${top}/lambda`. The result therefore has each word of the rendered text
+    /// that contains a variable's value. If no word contains the value, the result has the value itself.
     fn inserted_paths(&self, rendered: &BTreeSet<Text>, variables: &Values) -> Vec<Text> {
         let is_separator = |c: char| c.is_whitespace() || "\"'`=,;".contains(c);
         let words = rendered.iter().flat_map(|text| text.text.split(is_separator));

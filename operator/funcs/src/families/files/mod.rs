@@ -208,8 +208,8 @@ fn resolve(args: &Args<'_>, path: &str) -> Result<String, String> {
     Ok(path::clean(&expand_home(args, path)?))
 }
 
-/// Ends the run if it received only a part of the source, and the access is outside that part. Any result would then be
-/// a guess. An ordinary error is not enough, because `try` could catch it.
+/// A run can receive only a part of the source. This ends the run if `access` is outside that part, because any result
+/// would be a guess. It fails the run's budget as well as the call, because `try` could catch an ordinary error.
 fn require_available(args: &Args<'_>, access: FileAccess<'_>) -> Result<(), String> {
     let Err(reason) = args.context().check_available(access) else {
         return Ok(());

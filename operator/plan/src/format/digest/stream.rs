@@ -89,7 +89,8 @@ pub(super) struct ChangeJson {
     reason: Option<&'static str>,
 }
 
-/// Converts changes, and reuses the parts that they repeat. The changes must outlive it.
+/// Converts changes to `ChangeJson`, and caches the parts that many changes share. The changes must outlive the
+/// encoder, because the cache refers to their values.
 pub(super) struct ChangeEncoder<'a> {
     key: &'a [u8],
     /// The JSON of each list of dependencies, by its pointer.

@@ -38,6 +38,8 @@ pub(super) fn change_ops<'a>(inputs: &StepInputs<'a>) -> Vec<ChangeOp<'a>> {
             })
         };
 
+        // An instance is *unfinished* if a part of its change is deferred, and that part gets no step. Either the
+        // instance is only moved, or its replacement is created and the old object is not destroyed yet.
         let is_unfinished = inputs.unfinished.contains(&change.address);
         match change.action {
             Action::NoOp if is_unfinished => {}

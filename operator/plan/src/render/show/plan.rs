@@ -193,7 +193,8 @@ fn planned_output(output: &OutputChange) -> Json {
     let mut out = json!({});
     out["sensitive"] = change::is_output_sensitive(output).into();
 
-    // An unchanged output shows its value from the state, where a null is absent and so has no type.
+    // An unchanged output shows its value from the state. The state does not store a null output, so such an output has
+    // no type.
     let value = match output.action {
         Action::NoOp => &output.before,
         _ => &output.after,

@@ -29,7 +29,7 @@ pub(in crate::plugin) async fn run(
     let names = &args.selection.names;
     let (previews, workspaces) = lookup::find(&client, names, number, args.timeout, printer).await?;
 
-    // The output for exactly one named Workspace has the same form as that of its own plan.
+    // If the user names exactly one Workspace, the output has the same form as without `--pull-request`.
     if let ([_], [workspace]) = (names.as_slice(), workspaces.as_slice()) {
         let (entry, diff) = read(&client, &previews, workspace, printer).await?;
         printer.result(&match args.output {
@@ -76,7 +76,8 @@ pub(in crate::plugin) async fn run(
     Ok(())
 }
 
-/// Fails unless the preview has a result that can be shown. If only the diff is unavailable, it first prints the checks.
+/// Reads a Workspace's preview and its diff. Fails if the preview has no result that can be shown. If only the diff is
+/// unavailable, prints the results of the checks before it fails.
 async fn read<'a>(
     client: &Client,
     previews: &'a Previews,
@@ -105,11 +106,12 @@ pub(super) async fn read_diff(
     plan: &PreviewPlan,
 ) -> anyhow::Result<PlanDiff> {
     let reference = plan.diff.as_ref().with_context(|| {
-let identity = if plan.is_provisional() {
-"it is provisional".to_owned()
-} else {
-format!("its digest is {}", plan.digest)
-};
+        // A provisional plan uses unknown outputs of a dependency, so it has no digest.
+        let identity = if plan.is_provisional() {
+            "it is provisional".to_owned()
+        } else {
+            format!("its digest is {}", plan.digest)
+        };
         format!(
             "The preview for Workspace {:?} has no published diff; check spec.history.plans. Its changes are {}, and {identity}.",
             entry.name, plan.summary
@@ -118,7 +120,7 @@ format!("its digest is {}", plan.digest)
     diff::read(client, reference, &plan.digest, REPLAN).await
 }
 
-/// Prints a preview below the name of its Workspace, which the user may not have given.
+/// Prints a preview below a heading that names its Workspace, because the user may not have named the Workspace.
 pub(super) async fn print_titled(
     client: &Client,
     previews: &Previews,

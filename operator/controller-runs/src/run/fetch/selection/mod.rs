@@ -34,7 +34,7 @@ use super::{
     listing::{Depth, is_executable},
 };
 
-/// If more paths are selected, or more words are tested, the whole source is selected.
+/// The limits on selected paths and on words that are tested as paths. Above either, the whole source is selected.
 const MAX_PATHS: usize = 4096;
 const MAX_WORDS: usize = 200_000;
 const SCRIPT_EXTENSIONS: [&str; 8] = ["sh", "bash", "py", "js", "mjs", "rb", "pl", "ps1"];
@@ -60,7 +60,8 @@ impl Selection {
         Self::of_directories(["."])
     }
 
-    /// Records the selected entries that the downloaded packages lack.
+    /// Records the selected paths that are missing from the downloaded packages: entries that could not be unpacked,
+    /// and Git submodules that were not fetched.
     pub(super) fn with_omissions(mut self, mounts: &[Mount]) -> Result<Self, FetchError> {
         for mount in mounts {
             let unreadable = |error| FetchError::Unreadable(mount.path.clone(), error);
@@ -69,7 +70,8 @@ impl Selection {
                 let entries = omitted_entries(&mount.content).map_err(unreadable)?;
                 omitted.extend(entries.into_iter().map(|path| (path, Omission::Entry)));
             }
-            // A module package has the same submodules as in Terraform.
+            // Only the Workspace's own source is checked. A module package is downloaded with its submodules, as in
+            // Terraform.
             if mount.path == "." {
                 let submodules = missing_submodules(&mount.content).map_err(unreadable)?;
                 omitted.extend(submodules.into_iter().map(|path| (path, Omission::Submodule)));
@@ -91,7 +93,7 @@ impl Selection {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Guesses {
     All,
-    /// Those that do not include the root module.
+    /// Only the guesses that do not select the root module's directory or a directory above it.
     Narrow,
     None,
 }
@@ -99,9 +101,9 @@ pub(super) enum Guesses {
 /// How a provider or provisioner reaches a path.
 #[derive(Clone, Copy)]
 struct Mention {
-    /// Whether a command leads to it.
+    /// Whether the path is in a command, or in a file that a command may execute.
     is_command: bool,
-    /// Whether it is in an argument, and not in a file.
+    /// Whether the path is in an argument itself, and not in a file that the argument leads to.
     is_direct: bool,
     /// Whether the text may not be a path at all; see [`Guesses`].
     is_guess: bool,
@@ -111,7 +113,7 @@ struct Mention {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Visit {
     path: String,
-    /// Whether its scripts can be executed.
+    /// Whether a command may execute this file, or the scripts in this directory.
     is_executed: bool,
 }
 
@@ -243,6 +245,7 @@ impl Selector<'_> {
             .directories
             .iter()
             .filter_map(|directory| resolve(self.root, &directory.text));
+        // The directories in which a relative path can start.
         let mut bases: Vec<String> = directories.collect();
         if bases.is_empty() || !is_command {
             bases.push(self.root.to_owned());
@@ -267,13 +270,14 @@ impl Selector<'_> {
         if argument.text.is_from_file && !is_command {
             return;
         }
-        let mention = mention(!is_command || argument.text.is_from_file);
+        let word_mention = mention(!is_command || argument.text.is_from_file);
         for word in words(text) {
             if self.word_count > MAX_WORDS {
                 return;
             }
             for base in bases.clone() {
-                self.add_for_provider(&base, &word.path, mention);
+                self.add_for_provider(&base, &word.path, word_mention);
+                // After `cd DIR`, later paths can also start in that directory.
                 if word.is_entered && bases.len() < MAX_DIRECTORIES {
                     bases.extend(resolve(&base, &word.path));
                 }
@@ -314,7 +318,8 @@ impl Selector<'_> {
             return;
         }
 
-        // A provider can create a file only if its directory exists. Those above the root module always do.
+        // A missing path may name a file that the provider creates, which requires the file's directory to exist. The
+        // directories above the root module exist in every run, so they need not be selected.
         let needs_directory = location.is_none()
             && !path.contains(UNKNOWN)
             && !is_above(directory, self.root)
@@ -324,8 +329,8 @@ impl Selector<'_> {
         } else {
             path
         };
-        // A narrow guess must not select a directory that contains the root module. Of a script in such a directory,
-        // it selects only the script itself.
+        // A narrow guess must not select a directory that contains the root module. If the guess names a script in such
+        // a directory, only the script is selected.
         if mention.is_guess && self.guesses == Guesses::Narrow && self.includes_root(selected) {
             if !is_script {
                 return;

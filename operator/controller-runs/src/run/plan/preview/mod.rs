@@ -1,10 +1,11 @@
 //! Plans the files of a pull request.
 //!
 //! A preview takes no lock, stores no plan that can be applied, and changes no state, hold or Workspace status.
-//! Its only writes are the Plan objects with its diff, and the export for its checks.
+//! It writes only the Plan objects with its diff, and the *export*: the masked plan that its checks read.
 //!
-//! Its digest is the one that the Workspace's own plan would have for the same files and variables. For that, the
-//! request has the preview's credentials, and also a description of the Workspace's own: the *bound* inputs.
+//! A preview has the digest that the Workspace's own plan would have for the same files and variables. It can run with
+//! other credentials than the Workspace, so its request also has the *bound* inputs: the part of the Workspace's own
+//! inputs that the digest covers.
 //!
 //! [`planned_outputs`] predicts the outputs for the previews of dependents. An unknown output becomes an unknown
 //! variable there, which makes that preview [`provisional`]: it has no digest.
@@ -77,8 +78,8 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     let planned = trial.as_ref().map_or(&stored, |(state, _)| state);
 
     let explained = Box::pin(explain(session, &slot, planned, request)).await;
-    // Check the state before the plan's result. An apply may have changed the objects while they were read, which would
-    // also explain a failure.
+    // Check that the state is unchanged before looking at the plan's result. A concurrent apply may have changed the
+    // objects while the preview read them. Neither a plan nor an error would then be reliable.
     if !is_same(&stored, &read_state(session, &slot).await?) {
         return Err(RunError::Abandoned);
     }
@@ -145,7 +146,7 @@ async fn read_state(session: &RunSession, slot: &Slot) -> Result<Recovered, RunE
     }
 }
 
-/// Returns the digest, and warnings about what it binds.
+/// Returns the digest, and warnings about the settings that an approval of this digest does or does not cover.
 async fn identify(
     session: &RunSession,
     preview: &PreviewParams,
@@ -153,6 +154,8 @@ async fn identify(
     created: &Created,
 ) -> Result<(String, Diags), RunError> {
     let params = &preview.plan;
+    // A *destination* is a host or account that the inputs select. `own` has the Workspace's destinations, and
+    // `reached` has the preview's. `elsewhere` names the settings in which they differ.
     let own = &preview.destinations;
     let binding = session.binding(&preview.bound, &created.plan);
     let digest = |evaluated| {
@@ -176,6 +179,7 @@ async fn identify(
     warnings.extend(binding_warnings::unbound(&bound));
     warnings.extend(binding_warnings::varying_data(session, stored, params, created, &mut further).await);
 
+    // A plan keeps the digest that an earlier release gave it, so that its approvals survive an upgrade.
     if let Some(released) = Identity::released(session, stored, params, created, &binding) {
         return Ok((released.digest, warnings));
     }
@@ -234,7 +238,7 @@ async fn report(
     status.basis.references = Some(binding::references(bound, keys));
     status.drift = explained.drift;
 
-    // The review shows the settings that an approval binds, instead of those of the preview's own identity.
+    // The review shows the Workspace's own settings, which an approval covers, and not those that the preview ran with.
     let shown = RunInputs {
         settings: bound.settings.clone(),
         ..inputs.clone()

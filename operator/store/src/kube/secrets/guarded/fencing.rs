@@ -102,7 +102,7 @@ impl Writer {
         self.last.metadata.uid = None;
     }
 
-    /// Interprets what a read finds after the write of `desired` has failed.
+    /// Determines the outcome of the failed write of `desired`. `current` is the Secret as it was read afterwards.
     pub(super) fn resolve(
         &mut self,
         current: Option<Secret>,
@@ -118,9 +118,9 @@ impl Writer {
         }
 
         let digest = data_digest(&current);
-        // Equal data does not prove that the write was this holder's. A missing Secret cannot be claimed, so an earlier holder
-        // can still create it, possibly with the same journal intent. Only one of the two may then call the provider, so the
-        // fencing number must match as well.
+        // Equal data does not prove that the write was this holder's. A missing Secret cannot be claimed, so an earlier
+        // holder can still create it, possibly with the same record of an intended change. If both holders took that
+        // write for their own, both would call the provider. The fencing number must therefore match as well.
         let is_own = fence_of(&current) == self.fence && self.unconfirmed.contains(&digest);
         // Only the data is compared. Another client may change labels or annotations, and the next write preserves them.
         if !is_own && digest != data_digest(&self.last) {
