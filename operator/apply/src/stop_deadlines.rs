@@ -14,7 +14,8 @@ pub(crate) struct StopDeadlines<'a> {
     /// The periods that apply unless the stop request has its own.
     default_grace: GracePeriods,
     is_stopping: bool,
-    /// When to ask the providers to cancel their calls. `None` before a stop request, and once that is done or obsolete.
+    /// When to ask the providers to cancel their calls. `None` before a stop request, and after the providers were
+    /// asked or killed.
     cancel_at: Option<u64>,
     /// When to kill the providers next, if ever.
     kill_at: Option<u64>,
@@ -64,8 +65,9 @@ impl<'a> StopDeadlines<'a> {
         is_due
     }
 
-    /// Whether to kill the providers now. The first kill replaces a running cancellation, but a repeated one waits until
-    /// the previous shutdown has finished.
+    /// Whether to kill the providers now. `is_shutdown_running` is whether the caller's previous cancellation or kill
+    /// is still in progress. The first kill does not wait for a cancellation to finish. Each later kill waits for the
+    /// previous kill.
     pub(crate) fn take_kill(&mut self, is_shutdown_running: bool) -> bool {
         // A second stop request skips the grace period.
         if self.stop.is_kill_requested() && !self.has_killed {

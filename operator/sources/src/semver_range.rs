@@ -154,8 +154,8 @@ fn parse_condition(word: &str) -> Option<Condition> {
         };
     }
 
-    // Translate the operator to the syntax of `semver`. There, a bare version would mean `^`, so `=` is added: `=1.2`
-    // matches every version with that prefix.
+    // Translate the operator to the syntax of the `semver` crate. That crate reads a bare `1.2` as `^1.2`, so a missing
+    // operator becomes `=`. The condition `=1.2` matches every version `1.2.x`.
     let standard = match operator {
         "" | "=" | "==" | "!=" => "=",
         "~" | "~>" => "~",

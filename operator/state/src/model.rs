@@ -123,7 +123,8 @@ impl PartialEq for Object {
             && *sensitive == other.sensitive
             && *private == other.private
             && *status == other.status
-            // This list can be long, and is usually shared. `==` would not compare the pointers of slices.
+            // This list can be long, and objects usually share it. For an `Arc` of a slice, `==` has no shortcut for
+            // equal pointers, so they are compared here first.
             && (Arc::ptr_eq(dependencies, &other.dependencies) || *dependencies == other.dependencies)
             && *create_before_destroy == other.create_before_destroy
             && *skip_destroy == other.skip_destroy

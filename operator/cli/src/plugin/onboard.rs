@@ -11,7 +11,7 @@ use super::{
 use crate::ui::Printer;
 
 const RBAC: &str = "rbac.authorization.k8s.io";
-/// Lets the named Workspace adopt an existing object for its outputs.
+/// The annotation that names the Workspace that may adopt an existing object, and write its outputs there.
 const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
 /// The sync wave of all printed objects. Argo CD deletes the lowest wave last, so they outlast the Workspaces whose destroys
 /// need them.

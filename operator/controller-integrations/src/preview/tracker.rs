@@ -1,11 +1,13 @@
 //! Decides which previews of one change start and stop, and records their results. Pure.
 //!
-//! The entries are stored in the change's status. The tracker has what a restart may lose: which previews are running, their
-//! planned outputs, and the plans that are being checked. For a change that is merged or closed, the caller passes an empty
-//! list of entries, which makes all of its work outdated.
+//! A *change* is a proposal such as a pull request. Its status has one *entry* for each Workspace, which describes that
+//! Workspace's preview. The entry's *basis* identifies the inputs of the preview. A result counts only if the entry
+//! still has the basis with which the preview started. A `Listing` has the current inputs of all previews, and an entry
+//! that does not match them is *outdated*.
 //!
-//! An *entry* is the preview of one proposed change for one Workspace, in the change's status. Its *basis* identifies
-//! the inputs of that preview, so a result counts only if the entry still has the basis with which the preview started.
+//! The tracker holds only the data that a restart may lose: which previews are running, their planned outputs, and the
+//! plans that are being checked. For a change that is merged or closed, the caller passes an empty list of entries,
+//! which makes all work for that change outdated.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -56,10 +58,10 @@ pub(crate) struct DuePreview {
 
 /// New results of a preview's checks.
 pub(crate) struct CheckUpdate {
-    /// The name of the preview's Run, which records them too.
+    /// The name of the preview's Run object, in which the results are also recorded.
     pub(crate) run: Option<String>,
     pub(crate) checks: Vec<RunCheck>,
-    /// The phase of the preview, if they have just made it final.
+    /// The phase of the preview, if these results have just made that phase final.
     pub(crate) decided_phase: Option<PreviewPhase>,
 }
 
@@ -67,8 +69,8 @@ pub(crate) struct CheckUpdate {
 pub(crate) struct OutdatedWork {
     /// The Workspaces whose previews are to be cancelled.
     pub(crate) previews: Vec<String>,
-    /// The exported plans to delete. Delete them before the next preview starts, because its export can
-    /// have the same digest.
+    /// The *exports* to delete, which are the copies of plans that were stored for checks. Delete them before the next
+    /// preview starts, because the new export can have the same digest as an old one.
     pub(crate) exports: Vec<Export>,
 }
 
@@ -118,7 +120,8 @@ impl PreviewTracker {
         final_phase(entry)
     }
 
-    /// Registers the plans with checks that another process has recorded.
+    /// Starts to track the plan of each entry that has checks. This covers entries that another operator process
+    /// recorded, for example before a restart.
     pub(crate) fn adopt_checks(
         &mut self,
         entries: &[WorkspacePreview],
@@ -129,7 +132,8 @@ impl PreviewTracker {
         }
     }
 
-    /// What to ask the checker. The checks of outdated entries are about to be stopped, so they are left out.
+    /// Returns the requests to send to the checker. Outdated entries get none, because their checks are about to be
+    /// stopped.
     pub(crate) fn due_checks(
         &self,
         listing: &Listing<'_>,
@@ -167,7 +171,8 @@ impl PreviewTracker {
         updates
     }
 
-    /// Resets the entries that do not describe `listing`, and the upstream entries whose planned outputs are needed but lost.
+    /// Resets the entries that do not match `listing`. Also resets an upstream entry if a dependent needs its planned
+    /// outputs and the tracker no longer has them, so that the upstream preview runs again.
     pub(crate) fn reset_outdated(
         &self,
         listing: &Listing<'_>,

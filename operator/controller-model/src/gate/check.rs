@@ -40,7 +40,8 @@ pub struct CheckRequest {
     pub masked: Option<MaskedAttributes>,
     /// The plan's published diff. The output of a check is published only if there is a diff, and is deleted with it.
     pub diff: Option<PlanRef>,
-    /// The results that the caller has recorded. Those that are not authentic and current are ignored.
+    /// The results that the caller has recorded. A result is ignored unless it is *authentic*, which means that the
+    /// operator produced it, and *current*, which means that it is for this plan, round and rule.
     pub recorded: Vec<CheckResult>,
 }
 
@@ -55,19 +56,20 @@ pub struct CheckProgress {
 /// Runs checks. No call waits for a container, and repeating a call is harmless.
 #[async_trait]
 pub trait Checker: Send + Sync {
-    /// Starts and collects the checks of the request, and stops all others of its scope.
+    /// Starts the checks of the request, and collects their results. Stops all other checks of the request's scope.
     ///
-    /// A finished Job is deleted only once the request has its result in `recorded`, so that no result is lost.
+    /// A finished Job is deleted only when a request lists the Job's result in `recorded`, so that no result is lost.
     async fn advance(&self, request: &CheckRequest) -> CheckProgress;
 
     /// Returns the recorded results that are authentic and current, and `Pending` for the other rules.
     ///
-    /// It reads files and variables from the API server instead of a cache, and writes nothing.
+    /// Reads the checks' files and variables from the API server instead of a cache, and writes nothing.
     async fn confirm(&self, request: &CheckRequest) -> CheckProgress;
 
     /// Stops the checks of a scope, and deletes the exported plan with this digest.
     async fn release(&self, scope: &CheckScope, digest: &str);
 
-    /// A keyed hash of the rules with their files and variables, from a cache.
+    /// Returns a keyed hash of the rules, and of their checks' files and variables. The files and variables are read
+    /// from a cache.
     async fn version(&self, rules: &[CheckRule]) -> String;
 }

@@ -8,13 +8,13 @@ use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-/// How many addresses a preview records, of its destructions and of its drift.
+/// The maximum length of each list of addresses in a preview: the objects to destroy, and the objects with drift.
 pub const MAX_ADDRESSES: usize = 10;
 /// How many addresses with drift a message names.
 const MAX_NAMED_ADDRESSES: usize = 3;
 
-/// The MAC that binds a status to one PullRequest. The gate learns of a merge from that status, so `keys` must be keys
-/// that no Job has.
+/// The MAC that binds a status to one PullRequest. The gate trusts this status to report a merge, so a Job must not be
+/// able to forge it. `keys` must therefore be keys that no Job has.
 ///
 /// The MAC leaves out the obstacles, because an older CRD prunes them. That is safe: the operator recomputes them, and
 /// the gate never reads them.
@@ -87,15 +87,17 @@ pub fn entry<'a>(status: &'a PullRequestStatus, workspace: &str) -> Option<&'a W
     status.workspaces.iter().find(|entry| entry.name == workspace)
 }
 
-/// The first addresses with drift that a plan acts on.
+/// The addresses of the drifted resources in a plan's status, limited to the first `MAX_ADDRESSES`.
 pub fn drift(plan: &PlanStatus) -> Vec<String> {
     let resources = plan.drift.iter().flat_map(|drift| &drift.resources);
     let addresses = resources.map(|resource| format!("{:.120}", resource.address));
     addresses.take(MAX_ADDRESSES).collect()
 }
 
-/// Why a Workspace's `plan` has another digest than `preview`, as a clause. `head` is the commit that was merged.
+/// Explains why the digest of a Workspace's `plan` differs from that of `preview`. The result is a clause for use in a
+/// longer message. `head` is the pull request's head commit that was merged.
 pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, plan: &PlanStatus) -> String {
+    // A *provisional* preview used unknown outputs of a dependency, so it has no digest to compare.
     if preview.is_provisional() {
         return format!(
             "the preview was provisional (previewed: {}; now: {})",

@@ -34,10 +34,11 @@ const MIN_REQUEUE: Duration = Duration::from_millis(500);
 const FINALIZER_REQUEUE: Duration = Duration::from_secs(5);
 /// How often the GitOps tools are read while the Workspace waits for one of them.
 const GITOPS_POLL: SignedDuration = SignedDuration::from_secs(15);
-/// How often a destroy that waits for something else looks for new evidence, such as a revert.
+/// How often the GitOps tools are read while a destroy waits for another reason, such as an approval. They may show
+/// that the resources are wanted again, for example after a revert.
 const EVIDENCE_POLL: SignedDuration = SignedDuration::from_secs(60);
-/// How often a Workspace that waits for another object checks whether a sync has begun to wait for the
-/// Workspace.
+/// How often Argo CD is read while the Workspace waits for another object. A sync can begin to wait for the Workspace
+/// in turn, and no watch reports that.
 const SYNC_POLL: SignedDuration = SignedDuration::from_secs(30);
 
 /// The durations in a Workspace's spec.
@@ -48,7 +49,8 @@ pub(super) struct Schedule {
     pub(super) timeout: Duration,
     /// A number from 0 to 1 that is derived from the UID. It spreads Workspaces over time.
     pub(super) jitter: f64,
-    /// If set, checks are due when the Unix time minus this number is a multiple of the interval.
+    /// If set, drift checks are *aligned*: they are due when the Unix time minus this number is a multiple of the
+    /// interval.
     pub(super) phase: Option<u64>,
 }
 
@@ -66,7 +68,8 @@ impl Schedule {
         }
     }
 
-    /// Makes the checks of all Workspaces with the same namespace, ServiceAccount and interval due together.
+    /// Makes the drift checks of all Workspaces with the same namespace, ServiceAccount and interval due together, so
+    /// that they can share provider processes.
     pub(super) fn aligned(self, workspace: &Workspace) -> Self {
         let account = workspace.spec.service_account_name.as_deref().unwrap_or_default();
         let namespace = workspace.namespace().unwrap_or_default();
@@ -185,11 +188,14 @@ fn next_fetch(observed: &Observation, decision: &Decision) -> Option<Timestamp> 
 fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
     let after = |delay| observed.now.checked_add(delay).ok();
 
+    // The *intent* is what the GitOps tools mean by deleting this Workspace. It is unclear if the Workspace may have
+    // been renamed or moved, or if a request to the tools failed.
     let is_intent_clear = matches!(observed.intent, Intent::NoEvidence | Intent::Removed);
     if !is_intent_clear || observed.sync_wait.is_active {
         return after(GITOPS_POLL);
     }
 
+    // Until this deadline, a destroy waits for a *successor*: a new Workspace that takes over the state.
     match observed.successor_deadline {
         Some(deadline) if deadline > observed.now => Some(deadline),
         _ if observed.sync_wait.is_exposed => after(SYNC_POLL),

@@ -1,4 +1,6 @@
-//! Finds the references in expressions and bodies, for dependency graphs and static checks.
+//! Finds the references in expressions and bodies, for dependency graphs and static checks. A *traversal* is a root
+//! name followed by attribute and index steps, such as `var.a[0]`. A *reference* is a traversal that has been parsed to
+//! the object that it names.
 //!
 //! Nothing is evaluated. Expressions are walked with an explicit stack, so any depth is safe. Results are in source
 //! order, as in HCL.
@@ -40,7 +42,7 @@ pub(crate) fn parse_references<'a>(traversals: &[&'a Traversal]) -> (Vec<Referen
     (references, diags)
 }
 
-/// Every traversal in an expression whose root is not a local name.
+/// Every traversal in an expression, except those that start at a variable of an enclosing `for` expression.
 pub fn traversals(expr: &Expr) -> Vec<&Traversal> {
     traversals_without(expr, &[])
 }
@@ -160,7 +162,8 @@ fn walk<'h, 'a: 'h>(
 ) -> Vec<&'a Traversal> {
     let mut output = Vec::new();
     let mut scopes: Vec<LoopNames<'a>> = Vec::new();
-    // Each entry has an expression and the index of its innermost loop. The root is separate, to save an allocation.
+    // Each entry has an expression and the index in `scopes` of its innermost loop. The root expression is in `first`
+    // instead, so that `pending` allocates nothing for an expression without parts.
     let mut pending: Vec<(&Expr, Option<usize>)> = Vec::new();
     let mut first = Some((expr, None));
 

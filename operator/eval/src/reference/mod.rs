@@ -121,7 +121,8 @@ impl<'a> Reference<'a> {
     }
 }
 
-/// Returns the number of steps that identify the subject, and the subject. That of a module has no output yet.
+/// Returns the number of steps that identify the subject, and the subject. The `output` of a module is left as `None`,
+/// for the caller to set.
 #[inline]
 fn parse_subject(traversal: &Traversal) -> Result<(usize, Subject), Diag> {
     let Traversal { root, steps } = traversal;

@@ -18,7 +18,7 @@ pub enum Node {
     Provider(ProviderConfig),
     /// The expansion of a module call. Every node in the module depends on it.
     Call(ModuleAddr),
-    /// A variable of a called module, or one of the root module that has no value.
+    /// A variable of a called module. A root variable has a node only if it is in `GraphInputs::refused`.
     Variable(ModuleAddr, Arc<str>),
     /// The validation rules of a variable. References to the variable depend on this node too.
     Validation(ModuleAddr, Arc<str>),
@@ -102,8 +102,8 @@ pub struct GraphInputs<'a> {
     pub refused: &'a BTreeMap<Arc<str>, Diags>,
     /// The targeted or excluded addresses.
     pub selection: &'a Selection,
-    /// Whether the graph is for an apply. Imports are complete by then, so their references add no edges.
-    /// A module does not wait for its orphans either.
+    /// Whether the graph is for an apply. Such a graph omits two kinds of edges: those for the references in `import`
+    /// blocks, because imports are complete by then, and those from a module's `Close` node to its `Orphan` nodes.
     pub applying: bool,
 }
 

@@ -76,8 +76,10 @@ fn restore<'v>(prior: &Value, value: &'v Value, paths: &[Path]) -> Cow<'v, Value
     result
 }
 
-/// Descends the values along `steps` and copies the prior subtree into `value`. Returns `None` if nothing changes.
-/// `original` is `value` before any path was restored.
+/// Returns `value` with the part at `steps` copied from `prior`, or `None` if nothing changes.
+///
+/// `value` already has the paths that earlier calls restored. `original` is the same value before any path was
+/// restored. If `original` equals `prior` at the end of the path, there is no change to ignore.
 fn restore_path(prior: &Value, original: &Value, value: &Value, steps: &[PathStep]) -> Option<Value> {
     // Descend to the end of the path. A final string index is the key of one map entry.
     let key = match steps {

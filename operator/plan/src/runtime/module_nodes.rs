@@ -25,7 +25,8 @@ pub(crate) fn for_each_instance<'v, 'a: 'v>(
     into_result(instances.into_iter().flat_map(work).collect())
 }
 
-/// Creates the instances of a child module. With `may_defer`, one placeholder represents unknown instances.
+/// Creates the instances of a child module. If `may_defer` is true and the call's `count` or `for_each` is unknown, one
+/// placeholder represents all of its instances.
 pub fn expand_module<'a>(
     tree: &Tree,
     values: &Values<'a>,
@@ -100,7 +101,8 @@ pub fn evaluate_variable<'a>(
             return diags;
         }
 
-        // Type conversion takes time and copies the argument, so both are charged to the budget.
+        // Type conversion takes time and copies the argument. The time and the copy's memory both count towards the
+        // limits of the evaluation, its *budget*.
         let budget = caller.scope().caps().budget();
         let _timer = budget.map(ashlar_funcs::Budget::start_timer);
         let (value, errors) = variable.value(supplied.as_ref());

@@ -27,16 +27,18 @@ pub(super) fn probe() -> Sandbox {
     }
 }
 
-/// Enters the sandbox. Only a best-effort request continues without a part of it.
+/// Enters the sandbox. If Landlock or seccomp is unavailable, a required sandbox fails, and a best-effort one only
+/// warns.
 pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
     let required = request.mode == SandboxMode::Required;
 
     let restricted = landlock::restrict(request);
-    // Landlock restricts truncation only since ABI 3.
+    // Landlock restricts the truncation of files only since ABI 3. With an older ABI, seccomp denies it below.
     let allows_truncation = restricted.as_ref().is_ok_and(|level| level.file_abi < 3);
     match restricted {
         Err(Failure::Exhausted(error)) => return Err(LaunchError::Fence(error)),
-        // This level has both scopes, so it suffices for any program.
+        // A *level* is the set of Landlock features in effect. This one has both scopes, so it suffices for any
+        // program.
         Ok(level) if level.confines_local_exec() => {}
         // Without the scopes, a `local-exec` command could kill its supervisor and outlive the run.
         _ if required && request.is_user_command => return Err(SandboxError::NoSignalScope.into()),

@@ -68,8 +68,8 @@ pub(crate) fn intersect(current: &mut Refinement, new: &Refinement, ty: &Type) -
     check_bounds(current)
 }
 
-/// Replaces `current` with `new` if that is at least as strict. `inward` is how a stricter limit compares with a looser one:
-/// `Greater` for a minimum, and `Less` for a maximum.
+/// Replaces `current` with `new` if `new` is at least as strict. `inward` is how a stricter limit compares with a
+/// looser one: `Greater` for a minimum, and `Less` for a maximum.
 fn tighten(current: &mut Option<Bound>, new: Option<&Bound>, inward: Ordering) {
     let Some(new) = new else { return };
     let is_lower_bound = inward.is_gt();
@@ -103,7 +103,8 @@ pub(crate) fn check_bounds(refinement: &Refinement) -> Result<(), &'static str> 
     Ok(())
 }
 
-/// The most specific value that a result of [`intersect`] describes.
+/// Converts a result of [`intersect`] to a value. The value is known if the refinement determines it, and otherwise is
+/// an unknown with that refinement.
 pub(crate) fn constrained(ty: &Type, refinement: Refinement) -> Value {
     if refinement.not_null {
         if let Some(value) = determined_value(ty, &refinement) {
@@ -115,7 +116,8 @@ pub(crate) fn constrained(ty: &Type, refinement: Refinement) -> Value {
     Data::Unknown(ty.clone(), Some(Arc::new(refinement))).into()
 }
 
-/// The known value that a non-null refinement leaves, if any: its only number, or a collection of its only length.
+/// Returns the value that a non-null refinement determines, if any. Equal bounds determine a number. An exact length
+/// can determine an empty collection, or a list or set of unknown elements.
 fn determined_value(ty: &Type, refinement: &Refinement) -> Option<Value> {
     let exact_length = refinement
         .length_max

@@ -37,7 +37,8 @@ pub(super) fn set_elements(items: Vec<Value>) -> (Vec<Value>, Marks) {
 }
 
 fn distinct_primitives(mut members: Vec<Value>) -> Vec<Value> {
-    // Fractions are equal if their text is, so duplicates are not always adjacent after sorting by value.
+    // Two fractions are equal if they have the same decimal text, even if their binary values differ. Sorting by value
+    // therefore does not always make duplicates adjacent, so they are removed first.
     let mut seen = HashSet::new();
     members.retain(|member| match member.data() {
         Data::Number(number) if !number.is_integer() => seen.insert(number.equality_key()),

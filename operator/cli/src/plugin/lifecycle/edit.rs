@@ -1,7 +1,8 @@
 //! `kubectl ashlar reconcile`, `suspend` and `resume`.
 //!
-//! A *sync* is a write by Argo CD, Flux or Helm. It can undo a suspension or a resume until the operator has recorded that
-//! in the `Suspended` condition, so the commands wait for the record of a Workspace that such a tool manages.
+//! A *sync* is a write by Argo CD, Flux or Helm. A sync can undo a suspension or a resume until the operator has
+//! recorded the request in the `Suspended` condition. If such a tool manages the Workspace, `suspend` and `resume`
+//! therefore wait until the condition has changed.
 
 use std::time::{Duration, Instant};
 
@@ -87,7 +88,8 @@ enum Progress {
     Superseded,
 }
 
-/// Sends the request for each Workspace. It then waits until the operator has recorded it for those that a sync could change.
+/// Sends the request for each Workspace. For the Workspaces that a sync could change, it then waits until the operator
+/// has recorded the request.
 async fn request_all(
     client: &Client,
     names: &[String],
@@ -162,7 +164,7 @@ async fn wait_until_recorded(
     loop {
         let current = match api.get_opt(&name).await {
             Ok(Some(current)) => current,
-            // Resuming a deleted Workspace can end its deletion.
+            // Resuming a deleted Workspace can let its deletion finish, so a missing Workspace counts as success.
             Ok(None) => return Progress::Recorded,
             // The request itself has succeeded, so this is no error. The user may have only the permission to patch.
             Err(_) => return Progress::Pending,

@@ -1,8 +1,10 @@
-//! Takes in the host's report of one pull request, and makes the requests that must precede recording it.
+//! Records the Git host's report of one pull request, after making the API calls that must come first.
 //!
-//! A *report* here is the host's description of the pull request, which `poll` passes to [`Recorder::record`]. Most of
-//! the requests enforce one rule: an approval or a review from before a pull request was closed must not count after it
-//! is reopened and merged. To *withdraw* an approval is to delete its PlanApproval.
+//! A *report* here is the host's description of the pull request, which `poll` passes to [`Recorder::record`]. In this
+//! file, `request` is the pull request as the operator tracks it.
+//!
+//! Most of the calls enforce one rule: an approval or a review from before a pull request was closed must not count
+//! after it is reopened and merged. To *withdraw* an approval is to delete its PlanApproval.
 
 use ashlar_api::{CHECK_SOURCE, GitProvider, PullRequestState, RepositorySpec, WorkspaceKey};
 use ashlar_clock::Instant;
@@ -60,7 +62,8 @@ impl Recorder<'_> {
             report.merge_base = self.compare(request, &report).await?;
         }
 
-        // The gate acts on the merge, so it is not recorded until the approvals that must not count are gone.
+        // Once a merge is recorded, the gate counts its approvals. The merge is therefore recorded only after the
+        // approvals that must not count have been withdrawn.
         if transition.is_merged
             && let Err(error) = self.prepare_merge(request, &mut report).await
         {
@@ -82,7 +85,8 @@ impl Recorder<'_> {
         Ok(())
     }
 
-    /// Returns the merge base.
+    /// Returns the merge base of the pull request's head and its target branch. Asks the host only if a new comparison
+    /// is due.
     async fn compare(
         &self,
         request: &mut TrackedRequest,
@@ -97,8 +101,8 @@ impl Recorder<'_> {
         request.end_comparison(comparison, answer, Instant::now())
     }
 
-    /// Withdraws the approvals from before a close and reopening that no poll has seen, so that the
-    /// forecast does not count them.
+    /// Detects a pull request that was closed and reopened between two polls, and withdraws the approvals from before
+    /// the reopening. Otherwise, the preview's forecast of the gate would count them.
     ///
     /// An error from the host is ignored, because [`Self::prepare_merge`] reads the events again.
     async fn check_reopening(&self, request: &mut TrackedRequest, report: &Request) -> kube::Result<()> {
@@ -122,6 +126,8 @@ impl Recorder<'_> {
         request: &mut TrackedRequest,
         report: &mut Request,
     ) -> Result<(), PollError> {
+        // An error is *final* if a retry is unlikely to help. Either the host rejected the call, or calls have failed
+        // until the backoff reached its maximum and the host names no time for a retry.
         let has_lasting_failure = request.host.failure.as_ref().is_some_and(HostFailure::is_lasting);
         let is_final = |error: &HostError| {
             error.kind == HostErrorKind::Rejected || (has_lasting_failure && error.retry_after.is_none())

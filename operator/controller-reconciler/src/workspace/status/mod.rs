@@ -95,7 +95,8 @@ pub(super) async fn publish(
                 skip_next_reconcile(context, observed, &stored);
             }
 
-            // Use the stored status: an older CRD drops the warnings, which would then be new in every reconcile.
+            // Compare with the status that the API server stored, not with `new`. An older CRD drops the warnings, so
+            // those in `new` would seem new in every reconcile.
             spec_warnings = stored.status.and_then(|stored| spec_notice(&old, &stored));
             context.validation.count_matches(&old, &new);
             context.metrics().runs.record_veto(&old, &new);
@@ -116,8 +117,9 @@ pub(super) async fn publish(
 
 /// Keeps the stored value of `status.source.checkedFor` when a fetch starts for a push.
 ///
-/// `observe` clears an outdated value, so that it cannot count again if the reason for a check is withdrawn. The
-/// request of a push is never withdrawn, so clearing the field is not worth a write.
+/// The field is a hash of the reasons for which the source was last checked. `observe` clears an outdated hash, because
+/// a reason such as an Operation can end, and the old hash would then match again. A push is a reason that never ends,
+/// so clearing the field would only cost a write.
 fn keep_source_check(
     context: &Context,
     observed: &Observed,
@@ -141,7 +143,8 @@ fn keep_source_check(
     }
 }
 
-/// Prevents the write that returned `stored` from causing a reconcile, and updates the metrics in its place.
+/// Prevents the write that returned `stored` from causing a reconcile. That reconcile would have updated the metrics,
+/// so they are updated here.
 fn skip_next_reconcile(context: &Context, observed: &Observed, stored: &Workspace) {
     context.metrics().workspaces.observe(stored, ashlar_clock::now());
 
@@ -159,7 +162,8 @@ fn notices(
     new: &WorkspaceStatus,
     spec_warnings: Option<Notice>,
 ) -> impl Iterator<Item = Notice> + use<> {
-    // A failed finalization is retried every few seconds, so it gets one event, for its condition.
+    // A finalize run gets no event for its result, because a failed one is retried every few seconds. Its failure gets
+    // a single event, when the condition changes.
     let finished = observed
         .run
         .as_ref()
@@ -231,8 +235,9 @@ pub(super) async fn write(
 
 /// Whether this replica writes the status.
 ///
-/// Two replicas that reported on one Workspace would keep overwriting each other, so only the lock holder reports a run.
-/// A queued run is reported once if Argo CD actions wait for the status.
+/// Two replicas that reported on one Workspace would keep overwriting each other, so normally only the lock holder
+/// reports a run. A queued run has no lock yet. It is still reported once if Argo CD actions fail until the status is
+/// updated.
 fn should_report(observed: &Observed, decision: &Decision) -> bool {
     match decision {
         Decision::Wait(_) => !awaited_lock(observed, decision).is_some_and(|lock| lock.by_replica),
@@ -265,7 +270,8 @@ pub(super) fn blocks_actions(observed: &Observed) -> bool {
         return false;
     }
 
-    // An Argo CD action can corrupt only variables that are lists or maps; see `lossy_variables`.
+    // An Argo CD action can corrupt variables that are lists or maps; see `lossy_variables`. Only for a Workspace with
+    // such a variable does the action require a current status.
     let spec = &workspace.spec;
     let preview_variables = spec.pull_requests.iter().flat_map(|previews| &previews.variables);
     let variables = spec.variables.iter().chain(preview_variables);
@@ -286,7 +292,8 @@ fn has_lock(observed: &Observed) -> bool {
         .is_some_and(|run| matches!(run.state, RunState::Running { .. }))
 }
 
-/// Whether another replica holds the lock. The result of a finished run is written regardless, because no other replica has it.
+/// Whether another replica holds the lock, so that this one must not write the status. Returns false if this replica
+/// has the result of a finished run, because no other replica could report that result.
 async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
     let has_result = observed
         .result()
@@ -310,7 +317,8 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     let generation = observed.workspace.metadata.generation.unwrap_or_default();
     describe(&mut status, &observed.observation, decision, generation);
 
-    // Any stage of `observe` can end the failure that these facts describe.
+    // The condition `OutdatedCRD` and the flag `is_destroy_prevented` both belong to `status.lastFailure`. Any stage of
+    // `observe` can clear that failure, so they are cleared here, after all stages.
     outdated_crd::end_with_failure(&mut status, &observed.workspace);
     if status.last_failure.is_none() {
         Bookkeeping::update(&mut status, |facts| facts.is_destroy_prevented = false);
@@ -322,7 +330,8 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
         .filter(|plan| plan.standing != Standing::Applied);
     status.pending_changes = unapplied.map(|plan| plan.summary.text.clone());
 
-    // A replica that is shutting down leaves the current spec to its successor.
+    // A replica that is shutting down does not mark the current spec as observed, because the replica that takes over
+    // will handle it.
     if *decision != Decision::Idle(Idle::Draining) {
         status.observed_generation = generation;
     }

@@ -1,4 +1,5 @@
-//! The controller's engine hooks: the attributes that a plan leaves alone, and the arguments that its providers receive.
+//! The callbacks that the engine calls during a run. They select the attributes whose drift a plan must not revert, and
+//! record the evaluated arguments of providers, data sources and ephemeral resources.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -39,7 +40,8 @@ pub(in crate::run) struct RunHooks<'a> {
     pub(in crate::run) only_reads: bool,
     /// Set for a destroy from an earlier configuration whose `prevent_destroy` arguments have since been removed.
     pub(in crate::run) ignores_prevent_destroy: bool,
-    /// If set, the refresh is minimal, and its report is stored here.
+    /// If set, the plan uses a *minimal refresh*, which reads only the objects that the plan changes or refers to. The
+    /// engine's report of that refresh is stored here.
     pub(in crate::run) minimal_refresh: Option<&'a OnceLock<RefreshReport>>,
     /// Records where the arguments of providers and resources come from.
     pub(in crate::run) recorder: Option<&'a Recorder<'a>>,
@@ -61,7 +63,7 @@ impl<'a> RunHooks<'a> {
     /// The arguments of each provider configuration that the run used.
     pub(in crate::run) fn provider_arguments(&self) -> BTreeMap<ProviderConfig, Value> {
         let arguments = self.arguments.lock();
-        // Providers sort before reads.
+        // In the map, every `Block::Provider` sorts before every `Block::Read`, so the first read ends the search.
         let providers = arguments.iter().map_while(|(block, value)| match block {
             Block::Provider(config) => Some((config.clone(), value.clone())),
             Block::Read(_) => None,

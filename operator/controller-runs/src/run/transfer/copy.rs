@@ -21,7 +21,8 @@ use super::{
 };
 use crate::run::{backend::ExternalState, context::session::RunSession};
 
-/// Explains why an Operation of this type cannot be carried out, whatever the backend contains.
+/// Explains why an Operation of this type cannot be carried out, whatever the external state contains. `own` is the
+/// Workspace's own stored state.
 pub(in crate::run) fn obstacle(session: &RunSession, ty: OperationType, own: &Recovered) -> Option<String> {
     let message: &str = match ty {
         OperationType::Cutover if !is_absent(own) => &format!(
@@ -83,13 +84,15 @@ pub(in crate::run) async fn read(
 
     let object = access.read(&source).await?.ok_or_else(|| missing(location))?;
     let state = decode(location, &object.bytes)?;
+    // `params.lineage` is the lineage that a restored state must have, if one is known. A state with that lineage is
+    // exempt from the next two checks.
     let is_expected = params.lineage.as_ref() == Some(&state.lineage);
     // Terraform leaves an empty state at any location that it reads, including a mistyped one.
     if state.is_empty() && !is_expected {
         return Err(missing(location));
     }
-    // Replacing a state with another lineage could not be undone, because the history offers only versions of the
-    // current lineage.
+    // Protect the Workspace's resources from a state with another lineage. That replacement could not be undone,
+    // because the state history offers only versions of the current lineage.
     if has_managed_resources(own) && state.lineage != own.state.lineage && !is_expected {
         let message = format!(
             "{location} has a state with another lineage, which probably belongs to another stack. Correct spec.state.replica. \
@@ -100,7 +103,7 @@ pub(in crate::run) async fn read(
     Ok((state, Version::of(location, &object.bytes), warnings))
 }
 
-/// Fails if the source is locked, or no longer has the `planned` version.
+/// Fails if the external state is locked, or no longer has the `planned` version.
 pub(in crate::run) async fn verify(
     session: &RunSession,
     params: &OperationApplyParams,
@@ -113,7 +116,8 @@ pub(in crate::run) async fn verify(
     let source = source(&access, params.operation.spec.ty)?;
     let location = source.location();
 
-    // Read the lock before the state. In the other order, an apply that ends between the two requests would go unnoticed.
+    // Read the lock before the state. In the other order, another tool could save the state and release its lock
+    // between the two requests, and neither request would show its apply.
     if let Some(holder) = access.wait(&source, source.lock()).await? {
         let remedy = if source.is_hcp() {
             "Finish or discard the run, or unlock the workspace until the cut-over is complete."

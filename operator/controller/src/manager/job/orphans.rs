@@ -1,5 +1,7 @@
-//! Cleans up the Jobs of deleted Workspaces, by listing their Secrets periodically. No reconcile would do so, because the
-//! Workspace is gone.
+//! Cleans up the Jobs of deleted Workspaces. No reconcile does so, because the Workspace is gone.
+//!
+//! Each Job communicates with the operator through a Secret that names its Workspace. A periodic *sweep* lists those
+//! Secrets to find the Jobs.
 
 use std::{sync::Arc, time::Duration};
 

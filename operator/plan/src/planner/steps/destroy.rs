@@ -1,11 +1,13 @@
 //! Orders destroy steps relative to other steps, using the dependencies recorded in the state.
 //!
-//! If A depends on B, then A is destroyed before B is destroyed or written, and A is written after B is destroyed. With
-//! `create_before_destroy`, the edges between a write and a destroy are reversed.
+//! To *write* an object is to create, update or read it. If A depends on B, then A is destroyed before B is destroyed
+//! or written. Also, if B is destroyed, A is written only afterwards. With `create_before_destroy`, the edges between a
+//! write and a destroy are reversed.
 //!
-//! A provider may be configured with an object that the same plan changes, so edges between the objects of different
-//! providers can form a cycle. Such an edge is omitted. As in Terraform, the test uses the *unreversed* graph, in which
-//! `create_before_destroy` has not reversed any edge. A cycle that appears only after reversal is an error.
+//! A provider may be configured with an object that the same plan changes, so an edge between the objects of different
+//! providers can form a cycle. Such an edge is omitted. As in Terraform, these cycles are detected in the *unreversed*
+//! graph, in which `create_before_destroy` has not reversed any edge. A cycle that appears only after reversal is an
+//! error.
 //!
 //! Behavior reference: Terraform `transform_destroy_edge.go`, `transform_destroy_cbd.go`.
 
@@ -160,7 +162,8 @@ fn group_by_resource<'a>(change_ops: &'a [ChangeOp<'a>]) -> BTreeMap<ConfigResou
     by_resource
 }
 
-/// For each resource of `by_resource`, in order, the operations of the other resources that depend on it.
+/// Returns one list for each resource of `by_resource`, in the same order. The list has the operations of the other
+/// resources that depend on that resource.
 fn dependents<'a>(
     by_resource: &BTreeMap<ConfigResource, Vec<&'a ChangeOp<'a>>>,
     dependencies: &[Arc<[ConfigResource]>],

@@ -46,7 +46,7 @@ pub(super) async fn list(
     Ok(())
 }
 
-/// The states in these namespaces, for a user who may not list the Secrets of all.
+/// Lists the states in these namespaces. This is the fallback for a user who may not list Secrets in all namespaces.
 async fn visible_in(
     client: &Client,
     mut namespaces: Vec<&str>,
@@ -99,8 +99,8 @@ fn row(entry: &StateEntry, target: Option<(&str, &str)>) -> Vec<String> {
     ]
 }
 
-/// The state's `NAMESPACE/SECRET` before the operator moved it. Only this distinguishes a moved state from a moved backup of
-/// its Secret.
+/// The state's `NAMESPACE/SECRET` before the operator moved it. If both a state's Secret and a backup of that Secret
+/// were moved, only their original names distinguish them.
 fn original_secret(entry: &StateEntry) -> String {
     match &entry.moved_from {
         Some((namespace, secret)) => format!("{namespace}/{secret}"),

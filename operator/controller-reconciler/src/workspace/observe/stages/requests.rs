@@ -1,4 +1,5 @@
-//! Merges what users have requested or decided into the status: Operations, cancellations and holds.
+//! Merges what users have requested or decided into the status: Operations, cancellations and holds. A *hold* lists
+//! changes that need approval in any later plan, for example after a rejection.
 
 use ashlar_api::{Operation, PlanKind, PlanStatus, Standing, WorkspaceStatus};
 use ashlar_controller_model::run::run_state::Run;
@@ -57,8 +58,8 @@ pub(crate) fn merge(
     queue
 }
 
-/// Records a cancellation, and discards the plan of an Operation that has ended or was deleted. No run is
-/// active.
+/// Records a cancellation, and discards the plan of an Operation that has ended or was deleted. Call this only while no
+/// run is active. `run` is then a finished run, if there is one.
 fn merge_operations(status: &mut WorkspaceStatus, operations: &Queue, run: Option<&Run>, now: Timestamp) {
     if status
         .plan

@@ -70,7 +70,8 @@ use crate::run::{
     reuse::sharing::Membership,
 };
 
-/// Precedes the errors of a plan from the last applied configuration, which does not store ephemeral variables.
+/// Precedes the errors of a plan that uses the last applied configuration and lacks variables. Ephemeral variables are
+/// not stored with that configuration, so they can be missing.
 const MISSING_VARIABLES_HINT: &str =
     "Some ephemeral variables are missing. If the error below concerns them, restore them.\n";
 
@@ -112,7 +113,8 @@ pub(super) struct Created {
     pub(super) restored: BTreeSet<String>,
     /// Whether all files of earlier applies could be restored.
     pub(super) completeness: Completeness,
-    /// The stored instances that name a file which was not kept.
+    /// The instances in the state whose attributes refer to a missing file: one that an earlier apply wrote, but that
+    /// was not stored for later runs.
     pub(super) unkept_file_users: BTreeSet<ResourceInstance>,
     pub(super) preserved: Preserved,
     /// A hash of the inputs of each provider configuration.
@@ -125,9 +127,10 @@ pub(super) struct Created {
     pub(super) block_arguments: BlockArguments,
     /// Where the arguments of providers and resources come from.
     pub(super) provenance: Provenance,
-    /// How secrets can reach the outputs that are not sensitive. `None` if the plan is not reported, or has no `tree`.
+    /// How secrets can reach the outputs that are not sensitive. `None` if `tree` is `None`, or if the plan's `Variant`
+    /// is hypothetical or shared.
     pub(super) exposure: Option<Exposure>,
-    /// The loaded configuration. `None` if a stored one does not load.
+    /// The loaded configuration. `None` if it comes from a stored plan and no longer loads.
     pub(super) tree: Option<Tree>,
     /// The files that `tree` refers to.
     pub(super) tree_sources: Sources,
@@ -145,8 +148,8 @@ pub(super) struct Created {
 }
 
 impl Created {
-    /// Whether every object was read with this plan's provider inputs, by the plan itself or by the refresh
-    /// that it relies on.
+    /// Whether every object was read with this plan's provider inputs. Either the plan read all objects itself, or its
+    /// minimal refresh relies on an earlier full refresh that did.
     pub(super) fn has_tested_inputs(&self) -> bool {
         self.refreshes_all || self.minimal_since.is_some()
     }
@@ -275,7 +278,8 @@ pub(super) async fn create(
     };
     elsewhere::check_plan(session, slot, stored, &plan, &bundle).await?;
 
-    // Some secrets have no mark, but must not appear in an output or count as public.
+    // These secrets are not marked as sensitive. They still must not appear in an output, or be treated as public
+    // constants that need no redaction.
     let arguments = hooks.provider_arguments();
     let provider_secrets = providers::storable(&arguments, &schemas);
     let unmarked_secrets = [
@@ -285,7 +289,8 @@ pub(super) async fn create(
     ]
     .concat();
 
-    // Only a plan that may be reviewed and applied needs these.
+    // Only a plan that may be reviewed and applied needs its public constants, warnings about `exec` plugins, and the
+    // files that planning wrote.
     let mut written = Changes::default();
     let mut program_warnings = Vec::new();
     if plan.wants_approval() && is_reported {
@@ -363,7 +368,7 @@ fn check_programs(
         env: &inputs.process_env(),
     };
 
-    // A sidecar has its own files.
+    // Skip the providers that run as sidecars, because their programs are in another container's file system.
     let mut launched = arguments.clone();
     launched.retain(|config, _| !settings.sidecars.contains_key(&config.provider));
     programs.warnings(&launched, inputs)

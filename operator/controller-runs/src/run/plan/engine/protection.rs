@@ -1,7 +1,7 @@
 //! Finds `prevent_destroy` for a destroy that is planned from an earlier configuration. Pure.
 //!
-//! Adding or removing `prevent_destroy` changes no object and needs no apply. The last applied plan can therefore lack the
-//! argument although it is set now, or have it although it was removed.
+//! Adding or removing `prevent_destroy` changes no object and needs no apply. The configuration in the last applied
+//! plan can therefore be outdated: a user may since have added the argument, or removed it.
 
 use ashlar_addr::ConfigResource;
 use ashlar_config::{Files, Tree};
@@ -20,7 +20,8 @@ pub(crate) fn protected_resource(
     found.map(|resource| resource.to_string())
 }
 
-/// Whether a file with errors may protect a resource in a block that could not be loaded.
+/// Whether a file with errors appears to set `prevent_destroy`. An error can keep a block from loading, so this
+/// searches the text of the file instead of the loaded configuration.
 pub(crate) fn may_hide_protection(files: &Files, errors: &Diags, sources: &Sources) -> bool {
     let places = errors
         .iter()

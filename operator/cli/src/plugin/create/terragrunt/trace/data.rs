@@ -103,7 +103,8 @@ impl Tracer<'_> {
     }
 }
 
-/// A text that decodes to `content`.
+/// The provenance of a text, such as JSON, whose decoded value has the provenance `content`. `origins` apply to both
+/// the text and its content.
 fn encoded(content: Option<Provenance>, origins: &Origins) -> Provenance {
     let content = content.unwrap_or_default().taint(origins);
     Provenance::of(origins.clone()).with_shape(Shape::Encoded(Rc::new(content)))
@@ -141,6 +142,8 @@ fn structure(data: &Json, strings: Strings) -> Provenance {
         return Provenance::default().with_text(text);
     };
 
+    // A key is *certain* if Terragrunt's parser must read it as the same string. Other keys are left out, and the
+    // object is then marked as having unlisted attributes.
     let is_certain =
         |key: &String| is_identifier(key) && !AMBIGUOUS_KEYS.contains(&key.to_lowercase().as_str());
     let certain = entries.iter().filter(|(key, _)| is_certain(key));

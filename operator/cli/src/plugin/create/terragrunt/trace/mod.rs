@@ -1,7 +1,8 @@
 //! Traces where the values of a Terragrunt configuration come from.
 //!
-//! It follows references through locals, includes and the files that they read. It computes only the paths of those
-//! files: every value in a Workspace comes from Terragrunt. A construct that is not recognized has an unknown origin.
+//! The trace follows references through locals, includes and the files that they read. It evaluates only enough to find
+//! the paths of those files, because every value in a Workspace comes from Terragrunt. A construct that is not
+//! recognized has an unknown origin. The *unit* is the directory whose `terragrunt.hcl` is being converted.
 //!
 //! `terragrunt render` prints secrets like any other value, so the conversion needs this trace to decide what it may
 //! print. The result is a [`Provenance`], which lists each value's *origins*: its sources outside the committed files,
@@ -32,7 +33,9 @@ use crate::plugin::create::checkout::Checkout;
 pub(super) struct Trace {
     /// The provenance of the whole configuration. It has the same structure as the output of `terragrunt render`.
     pub(super) config: Provenance,
+    /// Stand-ins for the outputs of dependencies that the configuration uses.
     pub(super) placeholders: Placeholders,
+    /// The words that the repository already shows. A script's output that has only these words may be printed.
     pub(super) vocabulary: Vocabulary,
     /// The names of the environment variables that the configuration reads.
     pub(super) environment: BTreeSet<String>,
@@ -40,8 +43,9 @@ pub(super) struct Trace {
     pub(super) unset: BTreeSet<String>,
     /// The labels of the `extra_arguments` blocks in order of precedence, which the rendered configuration loses.
     pub(super) argument_blocks: Vec<String>,
-    /// Whether a string literal starts with the checkout's absolute path. If the checkout is at `/app`, for example, then `/app`
-    /// in a rendered value may be that literal and not the checkout, so paths are not rewritten.
+    /// Whether a string literal starts with the checkout's absolute path. If so, paths in rendered values are not
+    /// rewritten. For example, with a checkout at `/app`, the text `/app` in a value could be either the literal or the
+    /// checkout's path.
     pub(super) has_literal_root: bool,
     /// Whether the configuration tries to read a file that Git ignores and this checkout lacks.
     pub(super) lacks_ignored_file: bool,
@@ -228,7 +232,8 @@ impl Include {
             strategy => strategy == Some("shallow"),
         };
 
-        // An opaque value can be null, which leaves the parent's value in place.
+        // Normally, the child's value replaces the parent's. However, a child's value of unknown shape and text could
+        // be null, and null leaves the parent's value in place.
         let replace = |parent: &Provenance, child: &Provenance| match (&child.shape, &child.text) {
             (Shape::Opaque, None) => parent.either(child),
             _ => child.clone(),
@@ -252,6 +257,7 @@ impl Include {
     }
 }
 
+/// The provenance of the name `dependency`, through which expressions refer to the outputs of other units.
 fn dependency(is_of_unit: bool) -> Provenance {
     Provenance::of([Origin::Dependency]).with_shape(Shape::Dependency {
         is_of_unit,
