@@ -42,7 +42,7 @@ pub struct RunInputs {
     pub sidecars: BTreeSet<String>,
     /// The environment variables and files that only one provider receives.
     pub providers: Vec<ProviderInputs>,
-    /// The spec fields from which the inputs above come, without the contents of Secrets.
+    /// Where each of the inputs above comes from, by spec field: a literal value, or the name and key of a Secret.
     #[serde(default)]
     pub settings: ProviderSettings,
     /// Secrets that `variables` received from the outputs of other Workspaces. Those outputs contain a secret although
@@ -114,6 +114,9 @@ impl RunInputs {
     }
 
     /// The environment variables whose values come from Secrets. This includes those that only one provider receives.
+    ///
+    /// `EnvVar::sensitive` is also set for other values, so the origin is taken from `settings`. There, the field's name ends
+    /// with `env.NAME`.
     pub fn secret_env(&self) -> impl Iterator<Item = &EnvVar> {
         let provider_env = self.providers.iter().flat_map(|provider| &provider.env);
         self.env.iter().chain(provider_env).filter(|variable| {

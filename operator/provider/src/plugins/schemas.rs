@@ -57,9 +57,10 @@ impl Plugins {
             return Ok(loaded.clone());
         }
 
-        let key = self.warm.as_ref().map(|warm| warm.key(provider, binary, None));
-        let key = key.map(|key| hash_parts([key.tenant.as_bytes(), &key.launch[..], &key.program[..]]));
-        let schema = match key.and_then(|key| self.schemas.private(&key)) {
+        // `warm` is the pool of processes that runs reuse. Without one, the schema is not cached.
+        let process_key = self.warm.as_ref().map(|warm| warm.key(provider, binary, None));
+        let cache_key = process_key.map(|key| hash_parts([key.tenant.as_bytes(), &key.launch[..], &key.program[..]]));
+        let schema = match cache_key.and_then(|key| self.schemas.private(&key)) {
             Some(schema) => schema,
             None => {
                 let options = self.options_for(provider);
@@ -68,13 +69,14 @@ impl Plugins {
 
                 // Keep the process as the spare, unless there already is one. A shared check is a drift check that uses
                 // only processes that it shares with concurrent checks, so it has no use for a spare.
-                if self.purpose.is_shared() || spare.is_some() {
+                let is_shared_check = self.purpose.is_shared();
+                if is_shared_check || spare.is_some() {
                     process.close().await;
                 } else {
                     *spare = Some(process);
                 }
 
-                if let Some(key) = key {
+                if let Some(key) = cache_key {
                     self.schemas.put_private(key, &schema);
                 }
                 schema
@@ -138,7 +140,7 @@ impl Plugins {
 
         let mut options = self.options_for(provider);
         // A schema that other runs will use must come from a process without tenant data. Otherwise, a Workspace could
-        // forge it with a variable such as `LD_PRELOAD`.
+        // forge it with a variable such as `LD_PRELOAD`. Only the operator has tenants, and it passes `Environment::Only`.
         let outlives_run = self.schemas.is_shared() || self.warm.is_some();
         let is_isolated = outlives_run && matches!(options.launch.environment, Environment::Only(_));
         if is_isolated {

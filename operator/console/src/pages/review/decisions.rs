@@ -17,7 +17,7 @@ pub(super) struct CountedDecisions<'a> {
     rejected_by: &'a [Approver],
     ignored: &'a [IgnoredApproval],
     /// Why a decision that is in none of these lists does not count. Absent if the operator's count is unavailable.
-    others: Option<&'static str>,
+    uncounted_reason: Option<&'static str>,
 }
 
 impl<'a> CountedDecisions<'a> {
@@ -32,7 +32,7 @@ impl<'a> CountedDecisions<'a> {
             approvers: approvers.map_or(&[], Vec::as_slice),
             rejected_by: status.map_or(&[], |status| &status.rejected_by),
             ignored: status.map_or(&[], |status| &status.ignored),
-            others: approvers.map(|_| {
+            uncounted_reason: approvers.map(|_| {
                 if subject.has_started() {
                     "Not counted: the apply started without it"
                 } else {
@@ -68,13 +68,14 @@ pub(super) fn of(digest: &str, objects: &[PlanApproval], counted: &CountedDecisi
         is_approval: object.spec.decision == ApprovalDecision::Approve,
         time: object.creation_timestamp().map(|time| time.0),
         comment: object.spec.comment.clone(),
-        obstacle: counted.others.map(str::to_owned),
+        obstacle: counted.uncounted_reason.map(str::to_owned),
         object: object.name_any(),
     });
     let mut by_user: BTreeMap<_, _> = decisions
         .map(|decision| (decision.user.clone(), decision))
         .collect();
 
+    // The decisions that the operator has counted replace those above.
     for (users, is_approval) in [(counted.approvers, true), (counted.rejected_by, false)] {
         for user in users {
             let recorded = by_user
@@ -97,6 +98,7 @@ pub(super) fn of(digest: &str, objects: &[PlanApproval], counted: &CountedDecisi
         }
     }
 
+    // The status does not say whether an ignored decision approves. Without its PlanApproval, it is shown as an approval.
     for ignored in counted.ignored {
         let decision = by_user
             .entry(ignored.username.clone())

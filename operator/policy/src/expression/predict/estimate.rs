@@ -1,4 +1,7 @@
 //! Describes the values that an expression can have for plans that do not exist yet.
+//!
+//! Namespace protection must know whether a `Deny` rule could stop the destroy of a Workspace, before that destroy is planned.
+//! The parent module therefore evaluates the rule with these estimates in place of values.
 
 use std::{collections::BTreeMap, rc::Rc};
 
