@@ -1,7 +1,12 @@
 //! Invokes an action.
 //!
-//! An invocation comes from an `action_trigger` block, or is *requested* by the user. Its *caller* is the resource
-//! instance for which the action runs. A requested invocation may have no caller.
+//! The *caller* of an invocation is the resource instance for which the action runs. There are three kinds of
+//! invocation:
+//!
+//! - An `action_trigger` block runs the action as part of each object's change. This applies to all triggers of a
+//!   resource that uses `on_failure`, a destroy event or the `caller` symbol. `Caller::on_failure` is then always set.
+//! - For any other resource, an `action_trigger` block runs the action before or after all of the resource's changes.
+//! - The user *requests* the invocation. It has no `Caller::event`, and may have no caller at all.
 //!
 //! Behavior reference: Terraform `node_action_trigger_instance_apply.go`.
 
@@ -20,8 +25,10 @@ impl ApplyContext<'_> {
         let caller = invocation.caller();
         let span = self.trigger_span(caller.as_ref())?;
 
-        // An action that a destroy event triggers is not evaluated again, because the plan has its final configuration.
+        // An action that a destroy event triggers is not evaluated again: the plan has its final configuration.
         let config = if caller.as_ref().is_some_and(Caller::is_destroyed) {
+            // Evaluation normally passes the arguments to the engine's hooks, so that their sensitive values are
+            // redacted from the provider's output. Nothing is evaluated here, so pass the planned arguments.
             self.engine
                 .report_arguments(self.action_schema(invocation)?, &invocation.config);
             invocation.config.clone()
@@ -90,10 +97,11 @@ impl ApplyContext<'_> {
 
         if let Some(caller) = caller {
             self.recheck_condition(caller, &module)?;
-            // So far, `config` was evaluated with an unknown `caller`. Evaluate it again for the two kinds of
-            // invocation that can refer to `caller`: one that runs as part of an object's change (`on_failure` is set),
-            // and a requested one (`event` is not set).
-            if caller.on_failure.is_some() || caller.event.is_none() {
+            // So far, `config` was evaluated with an unknown `caller` symbol. Evaluate it again for the two kinds of
+            // invocation that can use the symbol.
+            let is_part_of_object_change = caller.on_failure.is_some();
+            let is_requested = caller.event.is_none();
+            if is_part_of_object_change || is_requested {
                 config = self
                     .config_for_caller(&module, action, caller)
                     .await

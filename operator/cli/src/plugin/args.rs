@@ -39,9 +39,10 @@ pub(super) enum Command {
     /// If the copy needs approval, the command shows its plan and asks. If Flux, Argo CD or Helm manages the Workspace, the
     /// command prints the edit for you to commit. After an interruption, run it again.
     Cutover(transfer::cutover::Args),
-    /// Copy the replicas of Workspaces into the cluster, after the loss of a state or a conflict with another writer.
+    /// Restore the state of Workspaces from its copy in the backend that spec.state.replica names.
     ///
-    /// Dependencies are recovered first. The next plan with changes always needs approval.
+    /// Use it if the state in the cluster is lost, or if another tool has written to that backend. Dependencies are
+    /// recovered first. The next plan with changes always needs approval.
     Recover(transfer::recover::Args),
     /// Open the web console on this computer, with your kubeconfig. Nothing is installed in the cluster.
     ///
@@ -60,10 +61,14 @@ pub(super) enum Command {
     Plan(plan::Args),
     /// Show the pending plan of a Workspace, ask for confirmation, and approve it in your name.
     ///
-    /// If your approval would not count, the command fails before the review, unless you pass --yes or withdraw a
-    /// rejection. It also fails if the operator reports within ten seconds that the approval does not count. The approval
-    /// of a pull request's preview counts after the merge, if the plan is the same. With --pull-request, a Workspace in
-    /// which your approval would not count is skipped, and the command fails only if none remains.
+    /// If your approval would not count, the command fails before it shows the plan. This is only a warning if you pass
+    /// --yes, or if the approval withdraws your own rejection.
+    ///
+    /// After you approve, the command waits up to ten seconds for the operator. It fails if the operator reports that
+    /// the approval does not count.
+    ///
+    /// With --pull-request, you approve previews. Such an approval counts after the merge, if the plan is the same. A
+    /// Workspace in which your approval would not count is skipped, and the command fails if all are skipped.
     Approve(decide::Args),
     /// Reject the pending plan of a Workspace. The plan is not applied unless you approve it later.
     Reject(decide::Args),
@@ -93,10 +98,10 @@ pub(super) enum Command {
     Suspend(edit::SuspendArgs),
     /// Resume a suspended Workspace.
     Resume(edit::Args),
-    /// End the deletion of a Workspace without a destroy, and keep its state and outputs for the next Workspace.
+    /// Finish deleting a Workspace without destroying its resources, and keep its state and outputs for a successor.
     ///
-    /// Use it if a sync has deleted the Workspace to rename, move or recreate it. The command waits until the Workspace is
-    /// gone, so that the sync can continue.
+    /// Use it if a GitOps sync has deleted the Workspace to rename, move or recreate it. The command waits until the
+    /// Workspace is gone, so that the sync can continue.
     Handover(handover::Args),
     #[command(flatten)]
     Operation(operation::Command),

@@ -63,11 +63,19 @@ struct CentralDirectory {
     entries: u64,
     size: u64,
     offset: u64,
-    /// The offset of the end record, which is also where the directory must end.
+    /// The offset at which the directory must end. This is the start of the ZIP64 end record if one is used, and
+    /// otherwise the start of the ordinary end record.
     end: u64,
 }
 
-/// Reads the end of central directory record. Returns the directory that it describes, and the record's own offset.
+/// Reads the end of central directory record. Returns the directory, and the offset of that record (`end_offset`).
+///
+/// `end_offset` equals `directory.end`, except with ZIP64. The ZIP64 end record and its locator are then between them:
+///
+/// ```text
+/// central directory | ZIP64 end record | ZIP64 locator | end record
+///                   ^ directory.end                    ^ end_offset
+/// ```
 fn read_end(reader: &mut (impl Read + Seek)) -> Result<(CentralDirectory, u64)> {
     let length = reader.seek(SeekFrom::End(0)).map_err(corrupt_package)?;
     let tail_start = length.saturating_sub(END_RECORD_BYTES + MAX_COMMENT_BYTES);

@@ -38,35 +38,40 @@ pub(crate) struct RepositoryObservation<'a> {
     pub(crate) requests: BTreeMap<i64, RequestFacts>,
 }
 
-/// What was read about one pull request. Each map is by the name of the Workspace.
+/// What was read about one pull request.
 #[derive(Default)]
 pub(crate) struct RequestFacts {
-    /// The user who allowed the preview of a fork's head commit.
+    /// By Workspace name, the user who allowed that Workspace to preview a fork's head commit.
     pub(crate) permissions: BTreeMap<String, String>,
     /// The plan digest and the decision of each of the pull request's PlanApprovals. They determine which earlier
     /// previewed plans are retained, so they are read only if such a plan could be dropped.
     pub(crate) decisions: Option<Vec<(String, ApprovalDecision)>>,
+    /// By Workspace name, the progress of the PlanPolicy checks on that Workspace's previewed plan. A Workspace is
+    /// absent if no check is due.
     pub(crate) check_answers: BTreeMap<String, CheckProgress>,
     /// The dependencies in other namespaces whose outputs the merge may change.
     pub(crate) changed_upstreams: BTreeSet<WorkspaceKey>,
-    /// The facts about each Workspace that has fetched the merge. The other Workspaces are absent.
+    /// By Workspace name, the facts about each Workspace that is known to have fetched the merge.
     pub(crate) merges: BTreeMap<String, MergeFacts>,
 }
 
-/// What is known about a Workspace that has fetched a merge. A fact is read only if the outcome depends on it.
+/// The facts about a Workspace that has *fetched the merge*: its source is at a commit that contains the merged pull
+/// request.
+///
+/// A fact is read only if the merge's outcome in this Workspace depends on it, and is `None` otherwise.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct MergeFacts {
-    /// Whether its status reflects the current outputs of its dependencies.
+    /// Whether the Workspace's status reflects the current outputs of its dependencies.
     pub(crate) has_current_inputs: Option<bool>,
     pub(crate) last_apply: Option<LastApply>,
 }
 
-/// When a Workspace last applied a plan.
+/// Whether the revision that a Workspace last applied contains the merge.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum LastApply {
     AfterMerge,
     BeforeMerge,
-    /// No Run records its revision.
+    /// No Run records the revision of the last applied plan.
     Unrecorded,
 }
 
@@ -81,8 +86,10 @@ pub(crate) struct ForecastInputs<'a> {
 pub(crate) struct WorkspaceForecastInputs {
     pub(crate) reviews: Result<Vec<Review>, String>,
     pub(crate) upstream: Result<Upstream, String>,
-    /// Whether the Workspace has a Flux source, but its state was last applied without one. It is determined only if a
-    /// preview destroys objects, and is false otherwise.
+    /// Whether the Workspace has a Flux source, but its state was last applied without one. A Flux artifact can
+    /// lack files of the repository, so the gate then requires approval of a plan that deletes objects.
+    ///
+    /// It is determined only if a preview deletes objects, and is false otherwise.
     pub(crate) is_new_to_flux: Result<bool, String>,
 }
 

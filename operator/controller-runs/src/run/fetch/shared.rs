@@ -3,6 +3,9 @@
 //! A *lookup* asks a server for the revision of a branch or tag. A request *joins* the lookup or download of another
 //! request by using its result. It may join only a lookup that began after its own `not_before`, the time at which the
 //! process read the event that caused the request. An earlier lookup could miss the new commit.
+//!
+//! The content of a revision never changes, so a request can usually join an earlier download of its source.
+//! `share_download` has the exceptions.
 
 use std::{ops::Deref, sync::Arc, time::Duration};
 
@@ -86,7 +89,8 @@ impl SharedFetcher {
         self.tables.lookups.join(key, accept, lookup).await
     }
 
-    /// Runs or joins `comparison`, which finds out whether `other` is the request's own branch. That branch is at `revision`.
+    /// Runs or joins `comparison`, which determines whether `other` and the request's branch are the same branch. For
+    /// example, `main` may be the default branch. `revision` is the commit of the request's branch.
     pub(super) async fn share_comparison(
         &self,
         request: &FetchRequest,
@@ -108,10 +112,14 @@ impl SharedFetcher {
         download: impl Future<Output = Result<Content, FetchError>>,
     ) -> Result<Content, FetchError> {
         let accept = match location {
-            // The lookup has not checked the access to submodules, so only a recent download may be joined.
+            // The lookup has not checked the access to submodules, so join only a download that began after
+            // `not_before`.
             SourceLocation::Git { submodules: true, .. } => Accept::BegunAfter(not_before(request)),
-            // A fetch that a user has requested does not wait for an earlier download, which may hang.
+            // A fetch that a user has requested uses an earlier download that has succeeded. It does not wait for one
+            // that is still in progress, which may hang.
             _ if request.is_requested => Accept::SucceededOrBegunAfter(not_before(request)),
+            // Join any download that has succeeded or is in progress. The time applies only to a failed download, which
+            // is repeated unless it began after `not_before`.
             _ => Accept::Immutable(not_before(request)),
         };
 
@@ -137,6 +145,8 @@ impl SharedFetcher {
         let secrets = request.module_credentials.iter();
         let secrets: Vec<_> = secrets.map(|(host, secret)| (host, &secret.data)).collect();
         let version = format!("{:?}", call.version);
+        // Trusted pins can select cached content by digest, without an access check. Untrusted pins cannot, because
+        // they come from the state's record, which a tenant can edit. The two kinds must not share a download.
         let key = key_of(&json!([version, pins, request.has_untrusted_pins, secrets]));
 
         let accept = Accept::BegunAfter(not_before(request));

@@ -1,16 +1,21 @@
 //! The [holds](super) that come from pull requests. A *hold* lists changes that need approval in any later plan. Most
 //! holds in this module begin when a user rejects a preview.
 //!
-//! An ordinary hold ends when a plan lacks its changes. The hold of a rejected preview must not end that way, because
-//! the Workspace's plans lack those changes until the merge. It ends when the changes are applied, when the rejecting
-//! user approves the same preview, or by a *dismissal*. A dismissal is a PlanApproval that names the digest of the hold
-//! itself, instead of the digest of a plan.
+//! # The hold of a rejected preview
 //!
-//! The hold lists its rejections in `earlierRequests`. Each entry is called a *request*, and consists of the names of
-//! the PullRequest and of the rejecting PlanApproval. That PlanApproval is deleted when the hold ends, because it would
-//! otherwise begin the hold again.
+//! An ordinary hold ends when a plan lacks its changes. This hold must not end that way, because the Workspace's plans
+//! lack those changes until the merge. It ends in one of these ways instead:
 //!
-//! There are two further kinds of hold:
+//! - The changes are applied.
+//! - The rejecting user approves the same preview.
+//! - Users *dismiss* the hold, with PlanApprovals that name the digest of the hold instead of the digest of a plan.
+//!
+//! The hold has one entry in `earlierRequests` for each rejection. In the code, `request` means such an entry, not a
+//! pull request. An entry contains the names of the PullRequest and of the rejecting PlanApproval.
+//!
+//! When the hold ends, the rejecting PlanApproval is deleted, because it would otherwise begin the hold again.
+//!
+//! # Other holds
 //!
 //! - A *related* hold has the changes of a rejected pull request's other commits, so that a later push does not escape
 //!   the rejection.
@@ -73,15 +78,19 @@ pub(super) fn new_holds(status: &WorkspaceStatus, decisions: &PreviewDecisions) 
         .collect()
 }
 
-/// Removes from each preview's hold the changes that were applied after the merge. If a hold has several pull requests,
-/// a change is removed only if it was applied after the merge of each one.
+/// Shrinks the hold of each rejected preview to the changes that have not been applied since the merge.
+///
+/// A hold can cover several pull requests. It retains a change that is still unapplied for any of them, so the result
+/// is the union of their unapplied changes.
 pub(super) fn release_applied(status: &mut WorkspaceStatus, progress: &MergeProgress) {
     let mut holds = std::mem::take(&mut status.holds);
     for hold in holds.iter_mut().filter(|hold| hold.is_of_preview()) {
         let mut remaining = ChangeSet::new();
         for (name, _) in hold.rejected_previews() {
             let applied = progress.applied_changes(name, status);
-            change_set::extend(&mut remaining, &without_exact(&hold.changes, &applied));
+            // Only an exact address counts as applied. A pattern, which ends in `*`, can stand for further changes.
+            let unapplied = without_exact(&hold.changes, &applied);
+            change_set::extend(&mut remaining, &unapplied);
         }
         hold.changes = remaining;
     }
@@ -114,24 +123,25 @@ pub(super) fn end(
             .cloned()
             .collect();
 
-        let is_dismissed = is_dismissed(hold, &dismissals, &requirement, &authors, now);
-        if is_dismissed {
+        let was_dismissed = is_dismissed(hold, &dismissals, &requirement, &authors, now);
+        if was_dismissed {
             let requests = hold.earlier_requests.iter();
             dismissed_related.extend(requests.map(|request| related_request(request)));
             messages.push(describe_dismissal(hold, &dismissals));
         }
-        if is_dismissed || is_fully_applied(hold, decisions, last_applied) || is_withdrawn(hold, decisions) {
+        if was_dismissed || is_fully_applied(hold, decisions, last_applied) || is_withdrawn(hold, decisions) {
+            // This ends the hold, because `retain` below removes every hold without changes.
             hold.changes.clear();
         }
     }
 
-    // A dismissal also ends the hold on the related changes.
+    // Remove the empty holds, and the related holds of the dismissed rejections.
     status.holds.retain(|hold| {
-        let is_dismissed = hold
+        let is_related_to_dismissed = hold
             .earlier_requests
             .iter()
             .any(|request| dismissed_related.contains(request));
-        !hold.changes.is_empty() && !is_dismissed
+        !hold.changes.is_empty() && !is_related_to_dismissed
     });
     messages
 }
