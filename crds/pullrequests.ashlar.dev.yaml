@@ -314,8 +314,7 @@ spec:
                               references:
                                 description: >-
                                   Keyed hash of the provider settings and Secret references of a pending plan.
-                                  Absent if the plan's digest does not cover them, because an earlier release created
-                                  it.
+                                  Absent for a plan of an earlier release, whose digest does not cover them.
                                 type: string
                               serial:
                                 description: Serial number of the state.
@@ -332,8 +331,9 @@ spec:
                                 type: string
                               type: array
                             description: >-
-                              Addresses by action, which a rejection of the plan holds. If there are many,
-                              they are replaced with patterns.
+                              Addresses of the plan's changes, by action. If the plan is rejected, these
+                              changes need approval in later plans too. If there are many addresses, they are
+                              replaced with patterns.
                             type: object
                           configDigest:
                             description: >-
@@ -553,8 +553,7 @@ spec:
                             references:
                               description: >-
                                 Keyed hash of the provider settings and Secret references of a pending plan.
-                                Absent if the plan's digest does not cover them, because an earlier release created
-                                it.
+                                Absent for a plan of an earlier release, whose digest does not cover them.
                               type: string
                             serial:
                               description: Serial number of the state.
@@ -571,8 +570,9 @@ spec:
                               type: string
                             type: array
                           description: >-
-                            Addresses by action, which a rejection of the plan holds. If there are many,
-                            they are replaced with patterns.
+                            Addresses of the plan's changes, by action. If the plan is rejected, these
+                            changes need approval in later plans too. If there are many addresses, they are
+                            replaced with patterns.
                           type: object
                         configDigest:
                           description: >-
@@ -689,7 +689,7 @@ spec:
                     usesOtherFiles:
                       description: >-
                         True if the plan uses files of the target branch that the Workspace does not
-                        use yet, so that any commit there causes a new preview.
+                        use yet. Any new commit on that branch then causes a new preview.
                       type: boolean
                   required:
                   - basis

@@ -137,9 +137,9 @@ spec:
                     type: string
                   pullRequestReviews:
                     description: >-
-                      Lets reviews on the Git host approve a plan that has the digest of a merged
-                      pull request's preview. Like `approvedPlan`, they satisfy neither `require` nor a
-                      PlanPolicy. By default, such reviews do not count.
+                      Lets the reviews of a merged pull request approve a plan, if the plan has the
+                      same digest as the pull request's preview. Like `approvedPlan`, reviews satisfy
+                      neither `require` nor a PlanPolicy. By default, they do not count.
                     properties:
                       count:
                         default: 1
@@ -505,7 +505,7 @@ spec:
                     type: array
                   mode:
                     default: Correct
-                    description: "`Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also plans, but stays ready and applies a plan that only corrects drift only if a user approves it. `Disabled` creates no periodic plans."
+                    description: "`Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also plans, but a plan that only corrects drift always needs a user's approval, and the Workspace stays ready. `Disabled` creates no periodic plans."
                     enum:
                     - Correct
                     - Report
@@ -684,7 +684,7 @@ spec:
                   resources:
                     description: >-
                       Resources of the Job's container. If set, they replace the chart value
-                      `jobs.resources`, except for `ephemeral-storage` if they omit it.
+                      `jobs.resources`. The chart's `ephemeral-storage` still applies unless it is set here.
                     properties:
                       limits:
                         additionalProperties:
@@ -758,7 +758,7 @@ spec:
                   retains.
                 properties:
                   appliedPlans:
-                    description: "Number of the latest applies, including failed ones, whose diffs are retained even beyond `plans`. From 0 to `runs`, which is the default. With `plans: 0`, none is retained."
+                    description: "Number of the latest applies, including failed ones, whose diffs are retained even beyond the limit `plans`. The range is 0 to `runs`. Defaults to `runs`. With `plans: 0`, no diff is retained."
                     format: int32
                     maximum: 50.0
                     minimum: 0.0
@@ -775,8 +775,8 @@ spec:
                   runs:
                     default: 10
                     description: >-
-                      Number of Run objects to retain for applies, and also for plans, from 1 to 50.
-                      Defaults to 10.
+                      Number of Run objects to retain, from 1 to 50. Applies and plans are counted
+                      separately. Defaults to 10.
                     format: int32
                     maximum: 50.0
                     minimum: 1.0
@@ -1003,9 +1003,9 @@ spec:
                   minimalRefresh:
                     description: >-
                       If true, the plan for an edit, a commit or a pull request reads only the
-                      objects that it changes or deletes, and those that they refer to. If one is missing or
-                      has drifted, it reads all objects, as periodic checks and all other plans do.
-                      Requires `refresh` and drift detection. Defaults to false.
+                      objects that it changes or deletes, and those that they refer to. If one of them is
+                      missing or has drifted, the plan reads all objects. Drift checks and other plans
+                      always read all objects. Requires `refresh` and drift detection. Defaults to false.
                     type: boolean
                   parallelism:
                     default: 10
@@ -1086,8 +1086,9 @@ spec:
                     description: >-
                       Whether `KUBE_CONFIG_PATH` names a kubeconfig for this cluster and
                       `spec.serviceAccountName`, for the `kubernetes` and `helm` providers. Defaults to true if
-                      there is a ServiceAccount and `spec.env` has no `KUBE_` variable. Unless it is set
-                      to true, a provider block that names a host or a kubeconfig does not receive it.
+                      there is a ServiceAccount and `spec.env` has no `KUBE_` variable. A provider block
+                      that names a host or a kubeconfig receives the variable only if this field is
+                      explicitly true.
                     type: boolean
                   sidecars:
                     description: >-
@@ -1162,9 +1163,9 @@ spec:
                   serviceAccountName:
                     description: >-
                       ServiceAccount for previews. It reads the Secrets and ConfigMaps of variables,
-                      and identifies providers. With this field or `configRefs`, previews get none of
-                      the Workspace's `credentialFiles`, provider configurations and ServiceAccount, and
-                      only the `TF_VAR_` entries of its `env`.
+                      and is the identity of providers. If this field or `configRefs` is set, previews
+                      do not get the Workspace's `credentialFiles`, provider configurations or
+                      ServiceAccount. From its `env`, they get only the `TF_VAR_` entries.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -1188,7 +1189,7 @@ spec:
                     description: >-
                       Values that replace those of `spec.variables` in previews, for variables that
                       hold credentials. Unless such a variable is ephemeral, the plan after the merge
-                      has another digest.
+                      has a different digest, so an approval of the preview does not count for it.
                     items:
                       description: "Each entry sets exactly one of `value`, `hcl` and `valueFrom`. To pass null, use `hcl: \"null\"`."
                       oneOf:
@@ -1338,8 +1339,8 @@ spec:
                 default: 1m
                 description: >-
                   Delay before a failed run is retried. It doubles with each consecutive failure,
-                  up to one hour; a longer delay stays constant. The units are `ms`, `s`, `m` and
-                  `h`, and the range is `1s` to `8760h`. Defaults to `1m`.
+                  up to one hour. A value above one hour does not double. The units are `ms`, `s`,
+                  `m` and `h`, and the range is `1s` to `8760h`. Defaults to `1m`.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -1656,9 +1657,9 @@ spec:
                   backend:
                     description: >-
                       Gives access to the state in the root module's `backend` block; `{}` suffices
-                      for a complete block. Until the Secret has a state, `PlanOnly` plans against that
-                      state without locking or writing it, and other modes wait for `kubectl ashlar
-                      cutover`.
+                      for a complete block. Until the state Secret has a state, `PlanOnly` plans against
+                      the backend's state without locking or writing it, and other modes wait for
+                      `kubectl ashlar cutover`.
                     properties:
                       config:
                         additionalProperties:
@@ -1739,13 +1740,14 @@ spec:
                   replica:
                     description: >-
                       Writes each saved state to object storage in Terraform's format, except in
-                      `PlanOnly` mode. `{}` selects the location of the module's backend. Another writer's
-                      state or lock there holds applies.
+                      `PlanOnly` mode. `{}` selects the location of the module's backend. Applies wait
+                      while that location has another writer's state or lock.
                     properties:
                       allowPlaintext:
                         description: >-
-                          If true, the replica is written even with `spec.state.encryption` or OpenTofu's
-                          state encryption, neither of which protects it. Defaults to false.
+                          If true, the replica is written even if the state is encrypted with
+                          `spec.state.encryption` or OpenTofu's state encryption. The replica itself is not encrypted
+                          by either. Defaults to false.
                         type: boolean
                       config:
                         additionalProperties:
@@ -1775,14 +1777,14 @@ spec:
                     type: string
                 type: object
               suspend:
-                description: "If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run in progress continues, and Operations are still carried out. A sync cannot end a suspension that the plugin, the console or an Argo CD action has set. Defaults to false."
+                description: "If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run in progress continues, and Operations are still carried out. A GitOps tool's sync cannot end a suspension that the plugin, the console or an Argo CD action has set. Defaults to false."
                 type: boolean
               terraformWorkspace:
                 default: default
                 description: >-
                   Value of `terraform.workspace`, which also selects the state. It can have
                   letters, digits and `-_.~$&+=:@`. If it is not a lowercase DNS name of at most 63
-                  characters, the state Secret's name has a form with a hash. Defaults to `default`.
+                  characters, the state Secret's name includes a hash of it. Defaults to `default`.
                   Immutable.
                 maxLength: 255
                 minLength: 1
@@ -2167,7 +2169,9 @@ spec:
                       spec edit.
                     type: boolean
                   inputs:
-                    description: First input digest of the spec that `specHash` identifies. For internal use.
+                    description: >-
+                      Digest of the inputs when they were first read after the last spec edit. For
+                      internal use.
                     type: string
                   specHash:
                     description: Keyed hash of the spec that the last author wrote. For internal use.
@@ -2367,7 +2371,9 @@ spec:
                 description: Interrupted apply that can continue without a new approval.
                 properties:
                   inputs:
-                    description: Input digest of those plans. Empty if their digests cover the provider inputs.
+                    description: >-
+                      Input digest of the plans in `plans`. Empty if their own digests already cover
+                      the provider inputs.
                     type: string
                   mac:
                     description: Authentication code over these fields. For internal use.
@@ -2403,9 +2409,9 @@ spec:
                 type: array
               dependencies:
                 description: >-
-                  Direct and indirect dependencies that the resources may use, as
-                  `NAMESPACE/NAME`. Their destroys wait for this Workspace. An entry is removed when a plan
-                  without it is applied or has no changes.
+                  Workspaces that the resources may depend on, directly or indirectly, as
+                  `NAMESPACE/NAME`. Their destroys wait for this Workspace. An entry is removed when a
+                  plan that no longer uses the dependency is applied or has no changes.
                 items:
                   type: string
                 type: array
@@ -2432,8 +2438,8 @@ spec:
                           type: integer
                         partiallyApplied:
                           description: >-
-                            True if a plan with targets or exclusions has covered the edit. Only a plan
-                            without them names the user again.
+                            True if a plan with targets or exclusions has covered the edit. Later plans
+                            list the user as an author only if they have no targets or exclusions.
                           type: boolean
                         user:
                           description: Value of the `ashlar.dev/author` annotation.
@@ -2465,8 +2471,8 @@ spec:
               holds:
                 description: >-
                   Changes that need approval under every policy. A hold ends when its change is
-                  applied, or when a refreshed and complete plan in `Manage` mode lacks it. That of
-                  a rejected preview outlasts such a plan.
+                  applied, or when a refreshed and complete plan in `Manage` mode no longer has the
+                  change. Such a plan does not end the hold of a rejected preview.
                 items:
                   description: Changes that are not applied without approval, whichever plan contains them.
                   properties:
@@ -2479,9 +2485,9 @@ spec:
                       type: object
                     earlierRequests:
                       description: >-
-                        The requests behind the hold. For internal use. For a cancellation, these are
-                        hashes of the reconcile requests that preceded it, and any other request ends the
-                        hold. For a rejected preview, they name its PullRequest and PlanApproval.
+                        For internal use. For a cancellation, hashes of the reconcile requests that
+                        preceded it; a new reconcile request ends the hold. For a rejected preview, the
+                        names of its PullRequest and PlanApproval.
                       items:
                         type: string
                       type: array
@@ -2747,8 +2753,8 @@ spec:
                       type: string
                     withheld:
                       description: >-
-                        True if the output is not sensitive but contains a copy of a sensitive value.
-                        Only the outputs Secret has it.
+                        True if the output is not declared sensitive but contains a copy of a sensitive
+                        value. Its value is then written only to the outputs Secret.
                       type: boolean
                   required:
                   - name
@@ -2788,8 +2794,8 @@ spec:
                         properties:
                           alreadyApplied:
                             description: >-
-                              True if a plan of these files has been applied or was empty, so that later
-                              plans have another cause.
+                              True if a plan of this commit's files was applied or had no changes. The commit
+                              is then not the cause of later plans.
                             type: boolean
                           author:
                             description: >-
@@ -2798,9 +2804,9 @@ spec:
                             type: string
                           changedFiles:
                             description: >-
-                              True if this commit alone is known to have changed the Workspace's files since
-                              the previous apply. Otherwise, it was the newest commit when they were fetched,
-                              and may be unrelated.
+                              True if this is known to be the only commit that changed the Workspace's files
+                              since the previous apply. Otherwise, it was the newest commit when the files were
+                              fetched, and may be unrelated to the plan.
                             type: boolean
                           id:
                             description: ID of the commit.
@@ -2836,8 +2842,7 @@ spec:
                       references:
                         description: >-
                           Keyed hash of the provider settings and Secret references of a pending plan.
-                          Absent if the plan's digest does not cover them, because an earlier release created
-                          it.
+                          Absent for a plan of an earlier release, whose digest does not cover them.
                         type: string
                       serial:
                         description: Serial number of the state.
@@ -2954,8 +2959,8 @@ spec:
                     properties:
                       accompaniesEdit:
                         description: >-
-                          True if the plan also has a change that a user made or requested, as opposed to
-                          one from a data source.
+                          True if the plan also has a change that a user made or requested. A change
+                          caused by a data source does not count.
                         type: boolean
                       count:
                         description: >-
@@ -3382,8 +3387,8 @@ spec:
                     properties:
                       alreadyApplied:
                         description: >-
-                          True if a plan of these files has been applied or was empty, so that later
-                          plans have another cause.
+                          True if a plan of this commit's files was applied or had no changes. The commit
+                          is then not the cause of later plans.
                         type: boolean
                       author:
                         description: >-
@@ -3392,9 +3397,9 @@ spec:
                         type: string
                       changedFiles:
                         description: >-
-                          True if this commit alone is known to have changed the Workspace's files since
-                          the previous apply. Otherwise, it was the newest commit when they were fetched,
-                          and may be unrelated.
+                          True if this is known to be the only commit that changed the Workspace's files
+                          since the previous apply. Otherwise, it was the newest commit when the files were
+                          fetched, and may be unrelated to the plan.
                         type: boolean
                       id:
                         description: ID of the commit.
@@ -3412,7 +3417,7 @@ spec:
                     description: "Keyed hash of the files that a plan can read: the modules, and other paths that they name. A new revision triggers a plan only if this hash changes."
                     type: string
                   destroySettings:
-                    description: "Hashes of the `prevent_destroy` arguments, `destroy = false` arguments and destroy events in this revision. For internal use: a destroy from the last applied configuration fails if it would ignore one."
+                    description: "Hashes of the `prevent_destroy` arguments, `destroy = false` arguments and destroy events in this revision. For internal use: a destroy that uses the last applied configuration fails if that configuration lacks one of them."
                     items:
                       type: string
                     type: array
@@ -3428,9 +3433,7 @@ spec:
                           the fetch is retried immediately.
                         type: string
                       checkedFor:
-                        description: >-
-                          What the failed fetch was meant to check, like `source.checkedFor`. For
-                          internal use.
+                        description: Like `source.checkedFor`, but for the failed fetch. For internal use.
                         type: string
                       count:
                         description: Number of consecutive failed fetches.
@@ -3445,8 +3448,8 @@ spec:
                         type: string
                       revision:
                         description: >-
-                          Revision that was found but could not be fetched, if any. A newer revision
-                          blocks plans and applies until it is fetched.
+                          Revision that was found but could not be fetched, if any. If it is newer than
+                          `source.revision`, plans and applies wait until it is fetched.
                         type: string
                     required:
                     - attempt
@@ -3515,7 +3518,7 @@ spec:
                   exists.
                 properties:
                   addresses:
-                    description: Addresses of the managed resource instances, in at most 16 KiB.
+                    description: Addresses of the managed resource instances. The list is truncated at 16 KiB.
                     items:
                       type: string
                     type: array
@@ -3565,11 +3568,11 @@ spec:
                   description: An earlier version of the state.
                   properties:
                     archivedAt:
-                      description: Time at which the apply that replaced it started.
+                      description: Start time of the apply that replaced this version.
                       format: date-time
                       type: string
                     resourceCount:
-                      description: Number of resource instances in it.
+                      description: Number of resource instances in this version.
                       format: int64
                       type: integer
                     serial:
@@ -3585,8 +3588,8 @@ spec:
                 type: array
               syncedEdits:
                 description: >-
-                  Hash of the source and variables behind `syncedInputs`, without the outputs of
-                  other Workspaces.
+                  Hash of the source and variables when the infrastructure was last up to date.
+                  Unlike `syncedInputs`, it omits the outputs of other Workspaces.
                 type: string
               syncedInputs:
                 description: Value of `inputs.digest` when the infrastructure was last up to date.

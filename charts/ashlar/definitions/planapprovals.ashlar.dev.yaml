@@ -54,15 +54,16 @@ spec:
                 type: string
               decision:
                 default: Approve
-                description: "`Approve` (the default) or `Reject`. One rejection blocks the plan, and holds its changes in later plans."
+                description: "`Approve` (the default) or `Reject`. One rejection blocks the plan. Later plans with the rejected changes then need approval too."
                 enum:
                 - Approve
                 - Reject
                 type: string
               digest:
                 description: >-
-                  Digest of the plan, from the Workspace's `status.plan.digest`. `kubectl ashlar
-                  dismiss` names a hold instead.
+                  Digest of the plan, from the Workspace's `status.plan.digest`. To end the hold
+                  of a rejected preview, `kubectl ashlar dismiss` sets this to the digest of the
+                  hold.
                 maxLength: 71
                 pattern: ^sha256:[0-9a-f]{64}$
                 type: string

@@ -187,10 +187,7 @@ spec:
                         `checks.namespace`.
                       properties:
                         acceptMaskedValues:
-                          description: >-
-                            If true, a plan that passes the check needs no approval even if its
-                            configuration hid changed values from the check. It has no effect under `Warn`. Defaults to
-                            false.
+                          description: "If a plan hides changed values from the check, as `sensitive()` does, it needs approval even if the check passes. Set to true to waive that approval. It has no effect with `effect: Warn`. Defaults to false."
                           type: boolean
                         command:
                           description: >-
@@ -204,7 +201,7 @@ spec:
                           type: array
                         envFrom:
                           description: >-
-                            ConfigMaps and Secrets in the namespace for checks. Each key becomes an
+                            ConfigMaps and Secrets in the namespace where checks run. Each key becomes an
                             environment variable.
                           items:
                             description: Exactly one ConfigMap or Secret.
@@ -241,8 +238,8 @@ spec:
                           type: array
                         filesFrom:
                           description: >-
-                            ConfigMaps and Secrets in the namespace for checks. Each key becomes the file
-                            `/ashlar/files/NAME/KEY`.
+                            ConfigMaps and Secrets in the namespace where checks run. Each key becomes the
+                            file `/ashlar/files/NAME/KEY`.
                           items:
                             description: Exactly one ConfigMap or Secret.
                             properties:
@@ -393,8 +390,8 @@ spec:
             type: object
           status:
             description: >-
-              Result of the operator's validation, and the reach of the policy. The policy is
-              enforced regardless of its status.
+              Result of the operator's validation, and the numbers of namespaces and plans
+              that the policy has matched. The policy is enforced regardless of its status.
             properties:
               conditions:
                 description: >-

@@ -111,8 +111,8 @@ spec:
                     default: 20
                     description: >-
                       Maximum number of open pull requests that are previewed, from 1 to 100. Those
-                      that affect no Workspace do not count, unless they are from a fork. Forks can use
-                      at most half of the places. Defaults to 20.
+                      that affect no Workspace do not count, unless they are from a fork. Pull requests
+                      from forks can use at most half of this limit. Defaults to 20.
                     format: int32
                     maximum: 100.0
                     minimum: 1.0
@@ -120,8 +120,8 @@ spec:
                   statusContext:
                     description: >-
                       Name of the commit status. Defaults to `ashlar/NAMESPACE`. A second status
-                      appends `/TARGET`. Set it if namespaces with the same name in several clusters, or
-                      several Repositories of one namespace, use the repository.
+                      appends `/` and the target branch. Set this field if several Repositories with the
+                      same URL would get the same name, in one cluster or in several.
                     maxLength: 100
                     minLength: 1
                     pattern: ^[A-Za-z0-9][-A-Za-z0-9_./]*$

@@ -146,8 +146,8 @@ spec:
                     properties:
                       alreadyApplied:
                         description: >-
-                          True if a plan of these files has been applied or was empty, so that later
-                          plans have another cause.
+                          True if a plan of this commit's files was applied or had no changes. The commit
+                          is then not the cause of later plans.
                         type: boolean
                       author:
                         description: >-
@@ -156,9 +156,9 @@ spec:
                         type: string
                       changedFiles:
                         description: >-
-                          True if this commit alone is known to have changed the Workspace's files since
-                          the previous apply. Otherwise, it was the newest commit when they were fetched,
-                          and may be unrelated.
+                          True if this is known to be the only commit that changed the Workspace's files
+                          since the previous apply. Otherwise, it was the newest commit when the files were
+                          fetched, and may be unrelated to the plan.
                         type: boolean
                       id:
                         description: ID of the commit.

@@ -59,7 +59,8 @@ impl Plugins {
 
         // `warm` is the pool of processes that runs reuse. Without one, the schema is not cached.
         let process_key = self.warm.as_ref().map(|warm| warm.key(provider, binary, None));
-        let cache_key = process_key.map(|key| hash_parts([key.tenant.as_bytes(), &key.launch[..], &key.program[..]]));
+        let cache_key =
+            process_key.map(|key| hash_parts([key.tenant.as_bytes(), &key.launch[..], &key.program[..]]));
         let schema = match cache_key.and_then(|key| self.schemas.private(&key)) {
             Some(schema) => schema,
             None => {
