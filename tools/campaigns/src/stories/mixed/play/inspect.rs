@@ -46,7 +46,10 @@ impl Play<'_> {
             if working.is_none() && self.operator.is_quiet_since(&observation) {
                 idle += POLL * QUIET_POLLS;
                 self.idle += POLL * QUIET_POLLS;
-                if idle > PATIENCE || (self.has_fetched(&workspaces)? && self.has_reported(&requests)?) {
+                let is_current = self.has_fetched(&workspaces)?
+                    && !self.awaits_ready_dependency(&workspaces)
+                    && self.has_reported(&requests)?;
+                if idle > PATIENCE || is_current {
                     if self.skip_backoff(&workspaces[0])? {
                         continue;
                     }
@@ -78,10 +81,25 @@ impl Play<'_> {
         let head = self.host.head(&self.default_branch)?;
         Ok(workspaces.iter().flatten().all(|workspace| {
             let status = &workspace["status"];
+            // A destroy fetches only for a poll or a request to reconcile, not for a push.
+            let has_commits = workspace["spec"]["mode"] == "Destroy"
+                || text(&status["source"]["revision"]).ends_with(&head);
             WAITS.contains(&reason(status))
                 || workspace["metadata"]["deletionTimestamp"].is_string()
-                || (text(&status["source"]["revision"]).ends_with(&head) && !has_open_request(workspace))
+                || (has_commits && !has_open_request(workspace))
         }))
+    }
+
+    /// Whether a dependent still waits although `net` is ready. The operator is quiet until the watch event for `net` arrives.
+    fn awaits_ready_dependency(&self, workspaces: &[Vec<Value>]) -> bool {
+        let is_ready_dependency = |workspace: &Value| {
+            let name = self.names.get(&Stack::Net);
+            name.is_some_and(|name| workspace["metadata"]["name"] == *name)
+                && ["Applied", "NoChanges"].contains(&reason(&workspace["status"]))
+        };
+        let is_waiting = |workspace: &Value| reason(&workspace["status"]) == "DependencyNotReady";
+
+        workspaces.iter().flatten().any(is_ready_dependency) && workspaces.iter().flatten().any(is_waiting)
     }
 
     /// Whether the PullRequests match the host, and the host shows their results.
