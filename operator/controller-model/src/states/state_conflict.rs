@@ -93,10 +93,10 @@ fn describe(
 
     let changed = |how: String| {
         format!(
-            "The state in Secret {secret} {how}. It tracks {} resources; the expected state tracked {resource_count}. Nothing is \
+            "The state in Secret {secret} {how}. It tracks {}; the expected state tracked {resource_count}. Nothing is \
              planned or applied, because resources could be duplicated or destroyed. Restore the expected state (lineage \
              {lineage}, serial {serial}). To adopt the stored state instead, annotate the Workspace with {ACCEPT_STATE}={token}",
-            found.resource_count
+            resources(found.resource_count)
         )
     };
     let copies = match status.replica {
@@ -109,14 +109,22 @@ fn describe(
 
     match divergence {
         Divergence::Missing => format!(
-            "The state in Secret {secret} is missing; it tracked {resource_count} resources. Restore the Secret, or {copies}. If the resources no \
-             longer exist, start with an empty state by annotating the Workspace with {STATE_LOST}={lineage}"
+            "The state in Secret {secret} is missing; it tracked {}. Restore the Secret, or {copies}. If the resources no \
+             longer exist, start with an empty state by annotating the Workspace with {STATE_LOST}={lineage}",
+            resources(*resource_count)
         ),
         Divergence::OtherLineage => changed(format!(
             "has another lineage, {:.64}",
             found.lineage.escape_debug().to_string()
         )),
         Divergence::OlderSerial => changed(format!("is older than expected, at serial {}", found.serial)),
+    }
+}
+
+fn resources(count: i64) -> String {
+    match count {
+        1 => "1 resource".to_owned(),
+        _ => format!("{count} resources"),
     }
 }
 

@@ -120,6 +120,13 @@ pub(crate) struct StoredState {
     pub(super) awaits_move: bool,
 }
 
+impl StoredState {
+    /// Whether anything is stored. A missing Secret is read as an empty state without an owner.
+    fn exists(&self) -> bool {
+        self.stored.owner.is_some() || !self.stored.state.lineage.is_empty()
+    }
+}
+
 pub(super) fn has_finalizer(workspace: &Workspace) -> bool {
     workspace
         .finalizers()
@@ -275,7 +282,10 @@ async fn read_contents(
         Ok(keys) if workspace.metadata.deletion_timestamp.is_some() => {
             read_state_for_deletion(context, reference, &slot, keys).await
         }
-        Ok(keys) => read_state(context, uncached.state_client(context), reference, keys).await,
+        Ok(keys) => match read_state(context, uncached.state_client(context), reference, keys).await {
+            Ok(state) if has_left_namespace(context, workspace, &state).await => Err(STATE_MOVED.to_owned()),
+            result => result,
+        },
     };
     if let Ok((objects, _)) = &mut objects {
         objects.is_namespace_terminating = reference.relocation.is_some();
@@ -373,6 +383,25 @@ fn reviewable_plans<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Vec<&
     digests
 }
 
+const STATE_MOVED: &str = "The namespace is being deleted, and its states are moved to the operator's namespace. \
+                           Waiting until Kubernetes deletes the Workspace.";
+
+/// Whether the state of a Workspace that is not deleted yet is missing because its namespace is terminating.
+///
+/// Kubernetes deletes the objects of such a namespace only after several seconds, and the operator can move the state
+/// sooner. That must not be reported as a lost state.
+async fn has_left_namespace(context: &Context, workspace: &Workspace, state: &StoredState) -> bool {
+    let recorded = workspace.status.as_ref().and_then(|status| status.state.as_ref());
+    let had_state = recorded.is_some_and(|recorded| !recorded.lineage.is_empty());
+    if !context.options.protects_namespaces || !had_state || state.exists() {
+        return false;
+    }
+
+    let namespace = workspace.namespace().unwrap_or_default();
+    let uid = terminating_uid(&context.client, &namespace).await;
+    namespace != context.options.operator_namespace && uid.is_ok_and(|uid| uid.is_some())
+}
+
 /// Reads the state of a deleted Workspace, without the cache.
 ///
 /// The state of a terminating namespace is moved to the operator's namespace. Until then, the result has `awaits_move`.
@@ -398,8 +427,7 @@ async fn read_state_for_deletion(
         return Ok(original);
     };
 
-    let is_unmoved = original.stored.owner.is_some() || !original.stored.state.lineage.is_empty();
-    if is_unmoved {
+    if original.exists() {
         original.awaits_move = true;
         return Ok(original);
     }

@@ -606,19 +606,21 @@ async fn a_fetch_does_not_report_the_apply_of_another_replica_as_lost() {
         .await
         .unwrap();
 
-    // The fetch starts before the status reports the apply.
     let fixture = Fixture::start_operator(earlier.api);
+    let applying = fixture.status();
     announce_push(&fixture);
     fixture.reconcile().await;
-    assert!(matches!(fixture.run_kind(), Some(RunKind::Fetch(_))));
+    assert_eq!((fixture.run_kind(), fixture.status()), (None, applying.clone()));
 
-    let run = json!({"phase": "Applying", "name": "app-apply", "startedAt": "2026-01-01T00:00:00Z"});
-    fixture.api.patch(WORKSPACE, &json!({"status": {"run": run}}));
+    // A fetch that starts before the status reports the apply is discarded.
+    fixture.api.patch(WORKSPACE, &json!({"status": {"run": null}}));
+    fixture.reconcile().await;
+    assert_eq!(fixture.run_kind(), Some(RunKind::Fetch(PlanKind::Apply)));
+
+    fixture
+        .api
+        .patch(WORKSPACE, &json!({"status": {"run": applying.run}}));
     let before = fixture.status();
     finish_fetch(&fixture, Some("later")).await;
-    assert_eq!(fixture.status(), before);
-
-    fixture.reconcile().await;
-    assert_eq!(fixture.run_kind(), None);
-    assert_eq!(fixture.status(), before);
+    assert_eq!((fixture.run_kind(), fixture.status()), (None, before));
 }

@@ -171,3 +171,13 @@ fn is_still_desired(fixture: &Fixture) -> bool {
         .iter()
         .any(|condition| condition.type_ == "StillDesired")
 }
+
+#[tokio::test]
+async fn a_state_that_moves_before_its_workspace_is_deleted_is_not_reported_as_lost() {
+    let mut fixture = Fixture::applied().await;
+    delete_namespace(&mut fixture);
+    fixture.reconcile().await;
+
+    assert_eq!(fixture.ready(), "False/Unreadable");
+    assert_eq!(fixture.run_kind(), None);
+}
