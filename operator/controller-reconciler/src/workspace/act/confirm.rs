@@ -111,8 +111,7 @@ async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option
     {
         // A dependency that follows the same branch must be applied first. After a restart, only a fetch can find out
         // whether a dependency does, so cancel the apply while that is unknown.
-        let is_ordered = matches!(run.kind, RunKind::Apply(PlanKind::Apply | PlanKind::Refresh));
-        if is_ordered
+        if waits_for_dependencies(run)
             && neighbors
                 .as_ref()
                 .is_ok_and(|neighbors| !neighbors.possible_peers.is_empty())
@@ -126,7 +125,7 @@ async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option
         }
     }
 
-    let mut passed = observe_assuming_unrelated(snapshot, memo.clone());
+    let mut passed = observe_assuming_unrelated(snapshot, memo.clone(), run);
     Box::pin(checks::confirm(context, &mut passed.observed)).await;
     if reviews.is_some() && reviews != passed.observed.observation.findings.host.reviews.as_ref() {
         context.memos.distrust_reviews(&run.workspace.uid, now);
@@ -135,9 +134,19 @@ async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option
     requests_same_apply(&mut passed, run).then_some(passed)
 }
 
+/// Whether the gate delays `run` for its dependencies. It delays neither a destroy nor an Operation for them.
+fn waits_for_dependencies(run: &RunInfo) -> bool {
+    matches!(run.kind, RunKind::Apply(PlanKind::Apply | PlanKind::Refresh))
+}
+
 /// Observes the snapshot as if no later revision of the source affected the Workspace.
-fn observe_assuming_unrelated(mut snapshot: Snapshot<'_>, memo: Memo) -> Box<GateInput> {
-    let later_revisions = LaterRevisions::assume_unrelated(&mut snapshot);
+fn observe_assuming_unrelated(mut snapshot: Snapshot<'_>, memo: Memo, run: &RunInfo) -> Box<GateInput> {
+    let mut later_revisions = LaterRevisions::new(&snapshot);
+    // Check only what the gate depends on. If anything else cancelled the run, the reconciler would request it again at once.
+    if waits_for_dependencies(run) {
+        later_revisions.add_peers(&mut snapshot);
+    }
+
     Box::new(GateInput {
         observed: observe(snapshot),
         memo,

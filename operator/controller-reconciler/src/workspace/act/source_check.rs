@@ -42,28 +42,30 @@ pub(super) struct LaterRevisions {
 }
 
 impl LaterRevisions {
-    /// Collects the revisions of the peers, and replaces each one in the snapshot with the Workspace's own revision.
+    /// Has no revisions to check yet.
+    pub(super) fn new(snapshot: &Snapshot<'_>) -> Self {
+        let mut later = Self::default();
+        if let Contents::Read { decisions, .. } = &snapshot.contents {
+            let merged = &decisions.merged;
+            let still_counts = |request: &&PullRequest| !merged.lapsed.contains_key(&request.name_any());
+            later.merged = merged.objects.iter().filter(still_counts).cloned().collect();
+        }
+        later
+    }
+
+    /// Adds the revisions of the peers, and replaces each one in the snapshot with the Workspace's own revision.
     ///
     /// The gate then sees the peers as they were when the apply was queued. Its decision holds only if
     /// [`Self::are_unrelated`] confirms that the replaced revisions are unrelated.
-    pub(super) fn assume_unrelated(snapshot: &mut Snapshot<'_>) -> Self {
-        let mut later = Self::default();
-        let Contents::Read {
-            neighbors, decisions, ..
-        } = &mut snapshot.contents
-        else {
-            return later;
+    pub(super) fn add_peers(&mut self, snapshot: &mut Snapshot<'_>) {
+        let Contents::Read { neighbors, .. } = &mut snapshot.contents else {
+            return;
         };
-
-        later.merged.clone_from(&decisions.merged.objects);
-        later
-            .merged
-            .retain(|request| !decisions.merged.lapsed.contains_key(&request.name_any()));
 
         // Flux serves only its latest artifact, so the files of another revision cannot be compared.
         let workspace = &snapshot.subject.workspace;
         if workspace.spec.source.source_ref.is_some() {
-            return later;
+            return;
         }
         let source = workspace
             .status
@@ -71,17 +73,16 @@ impl LaterRevisions {
             .and_then(|status| status.source.as_ref());
         let (Some(own), Ok(neighbors)) = (source.and_then(|source| source.revision.as_ref()), neighbors)
         else {
-            return later;
+            return;
         };
 
         for peer in &mut neighbors.peers {
             if let Some(revision) = &mut peer.revision
                 && revision != own
             {
-                later.of_peers.insert(std::mem::replace(revision, own.clone()));
+                self.of_peers.insert(std::mem::replace(revision, own.clone()));
             }
         }
-        later
     }
 
     /// Whether there is any revision to check.

@@ -349,6 +349,29 @@ async fn a_new_commit_stops_a_queued_apply_unless_it_leaves_the_files_alone() {
     }
 }
 
+#[tokio::test]
+async fn a_destroy_is_confirmed_although_a_dependency_is_at_a_revision_with_other_files() {
+    let mut fixture = planning("Auto").await;
+    fixture.context.options.revision_reader = Some(Arc::new(Branch(Some("removal"))));
+    fixture.finish_plan(OTHER, Standing::Empty).await;
+
+    let source = fixture.api.get(WORKSPACE).unwrap()["spec"]["source"].take();
+    let peer = json!({
+        "metadata": {"name": "net", "namespace": "team", "uid": "net", "generation": 1},
+        "spec": {"source": source},
+        "status": {"source": {"revision": "earlier"}},
+    });
+    fixture.api.put("workspaces/net", peer);
+    fixture.edit(json!({"mode": "Destroy", "dependsOn": [{"name": "net"}]}));
+    fixture.reconcile().await;
+    fixture
+        .finish_plan_with("sha256:cc", Standing::Pending, "delete rule.ssh")
+        .await;
+
+    assert_eq!(fixture.run_kind(), Some(RunKind::Apply(PlanKind::Destroy)));
+    assert!(fixture.lock().await);
+}
+
 #[tokio::test(start_paused = true)]
 async fn an_unreachable_source_holds_an_apply_that_has_waited_in_the_queue() {
     for relies_on_preview in [false, true] {
