@@ -1,7 +1,7 @@
 //! Compares the protections of a Workspace with those of the Workspace that owns its state.
 //!
 //! *Protections* are the settings for approval, apply windows and deletion. In a *handover*, the owner is deleted and
-//! this Workspace continues with the state. The owner's protections are not transferred, so the user is told which ones
+//! this Workspace continues with the state. The owner's protections are not transferred, so Ashlar reports which ones
 //! differ.
 
 use ashlar_api::{Approval, WorkspaceSpec};
