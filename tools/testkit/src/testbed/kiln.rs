@@ -6,6 +6,7 @@ mod faults;
 mod log;
 mod logins;
 mod objects;
+mod roles;
 mod world;
 
 use std::path::Path;
@@ -16,13 +17,24 @@ use serde_json::{Value, json};
 
 use crate::tools::Tools;
 
+pub use faults::{OutageDeletes, UpdateFailure};
 pub use log::Entry;
 pub use objects::Pot;
+pub use roles::Role;
 pub use world::World;
 
 /// The `terraform` block that declares the provider.
 pub const REQUIRED_PROVIDERS: &str =
     "terraform {\n  required_providers {\n    kiln = { source = \"forge.test/studio/kiln\" }\n  }\n}\n";
+
+/// Like [`REQUIRED_PROVIDERS`], with `kilnv5` too.
+pub const BOTH_PROVIDERS: &str = r#"terraform {
+  required_providers {
+    kiln   = { source = "forge.test/studio/kiln" }
+    kilnv5 = { source = "forge.test/studio/kilnv5" }
+  }
+}
+"#;
 
 /// The chart values that make the provider available and let it write below `directory`.
 pub fn chart_values(tools: &Tools, directory: &Path) -> Result<[String; 2]> {

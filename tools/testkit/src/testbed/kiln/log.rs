@@ -35,7 +35,7 @@ pub struct Entry {
     pub key: String,
     /// The ID of the object, once it is known.
     pub id: String,
-    /// `ok` if the operation finished successfully.
+    /// `ok` or `error` once the operation has finished, or `missing` if an outage hid its object.
     pub result: String,
     /// Data that depends on the operation, such as the object's ID and attributes.
     pub detail: Value,

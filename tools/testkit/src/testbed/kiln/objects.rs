@@ -68,7 +68,8 @@ impl World {
         fs::remove_file(path).with_context(|| format!("cannot delete {type_name} {id}"))
     }
 
-    fn ids(&self, type_name: &str) -> Result<Vec<String>> {
+    /// The sorted IDs of the existing objects of one type.
+    pub fn ids(&self, type_name: &str) -> Result<Vec<String>> {
         let names = file_names(&self.type_directory(type_name))?;
         let ids = names.iter().filter_map(|name| name.strip_suffix(".json"));
 

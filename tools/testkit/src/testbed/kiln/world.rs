@@ -11,6 +11,7 @@ pub(super) const LOG: &str = "ops.jsonl";
 pub(super) const AUTHORITY: &str = "authority.json";
 pub(super) const FAULTS: &str = "faults.json";
 pub(super) const OBJECTS: &str = "objects";
+pub(super) const UNIQUE_NAMES: &str = "unique-names";
 const POTS: &str = "objects/kiln_pot";
 const POT_COUNTERS: &str = "counters/kiln_pot";
 
