@@ -39,6 +39,11 @@ pub(super) fn make_run_due(api: &Api, path: &str) -> Result<()> {
     )
 }
 
+/// Whether the run that [`make_run_due`] called for has not scheduled the next one yet.
+pub(super) fn is_run_due(workspace: &Value) -> bool {
+    text(&workspace["status"]["nextRunAt"]).starts_with("2000")
+}
+
 pub(super) fn list(api: &Api, collection: &str) -> Result<Vec<Value>> {
     Ok(serde_json::from_value(api.get(collection)?["items"].take())?)
 }

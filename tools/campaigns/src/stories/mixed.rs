@@ -3,6 +3,8 @@
 //! A *detour* leaves the desired configuration unchanged. The `stage` has two `play`s: the original skips the detours, and
 //! the replay takes them. The `judge` compares their `history`, so it needs no model of the operator. `setup` holds the
 //! results of the users' actions, and `situation` decides whether an `event` applies to both plays.
+//!
+//! One stack may also manage a *database*, whose provider fails as real ones do. Each part has a module of that name.
 
 mod event;
 mod history;

@@ -1,8 +1,13 @@
 //! The events and detours of a mixed story. Each is written like a command. Pure.
 
+mod database;
+
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use crate::stories::line;
+pub(super) use database::{
+    Attribute, DatabaseOptions, DriftRule, Failure, Incident, Interruption, Object, Returning,
+};
 
 pub(super) type Line = line::Line<Event>;
 
@@ -79,6 +84,8 @@ pub(super) enum Event {
     /// Point the login of `app` at a new host, which has the same objects.
     MoveHost,
 
+    #[command(flatten)]
+    Incident(Incident),
     #[command(flatten)]
     Detour(Detour),
 }
@@ -181,6 +188,8 @@ pub(super) struct Options {
     /// `app` has an object that another controller keeps changing.
     #[arg(long, requires = "login")]
     pub(super) noisy: bool,
+    #[command(flatten)]
+    pub(super) database: DatabaseOptions,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
@@ -207,7 +216,7 @@ pub(super) enum Stack {
     Far,
 }
 
-/// A file of a stack, with one object.
+/// A file of a stack, with one object or one setting of the database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(super) enum Part {
     Db,
@@ -216,6 +225,14 @@ pub(super) enum Part {
     Link,
     /// An update changes the `local_file`, which replaces the object.
     Server,
+    /// The name of the database's `owner`. An update renames that role in place.
+    Name,
+    /// The password of `owner`, which cannot be read back.
+    Password,
+    /// The connection limit of `owner`.
+    Limit,
+    /// The `password_wo_version` of both `login` and `copy`.
+    Rotation,
 }
 
 #[derive(Args, Clone, Copy, Debug, PartialEq)]
@@ -269,6 +286,10 @@ impl Stack {
     pub(super) fn object(self, part: Part) -> String {
         format!("{self:?}-{part:?}").to_lowercase()
     }
+}
+
+impl Part {
+    pub(super) const DATABASE: [Self; 4] = [Self::Name, Self::Password, Self::Limit, Self::Rotation];
 }
 
 impl Options {

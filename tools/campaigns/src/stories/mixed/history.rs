@@ -1,9 +1,12 @@
 //! The record of a mixed story, which is all that the judge receives.
 
+mod database;
+
 use std::collections::BTreeSet;
 
 use super::event::{Event, Line};
 use crate::stories::outcome::Played;
+pub(super) use database::{Call, Database, Operation, Real, Response, SPLIT_OBSTACLE};
 
 /// One event or detour, and its results in both plays.
 pub(super) struct Step {
@@ -35,6 +38,7 @@ pub(super) struct Facts {
     pub(super) stable_digest: Option<String>,
     /// The published texts that contain a password.
     pub(super) leaks: Vec<String>,
+    pub(super) database: Database,
 }
 
 #[derive(Clone)]
@@ -88,9 +92,12 @@ impl Facts {
             None => format!("delete {}", change.object),
         });
         let mut results = Vec::from_iter(changes);
+        results.extend(self.database.calls.iter().filter_map(Call::describe));
         // The order of independent changes varies.
         results.sort();
+        results.dedup();
         results.extend(self.problems.iter().cloned());
+        results.extend(self.database.obstacles.iter().cloned());
         let green = self.green.iter();
         results.extend(
             green.map(|(number, namespace)| format!("{number} is green{}", ["", " for far"][*namespace])),

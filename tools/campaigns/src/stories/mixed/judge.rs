@@ -1,7 +1,8 @@
 //! Checks that the replay destroys, orphans, applies and turns green nothing that the original did not. Pure.
 //!
-//! The replay may do less, or do it later. `logins` has further rules, which apply to each play.
+//! The replay may do less, or do it later. `logins` and `database` have further rules, which apply to each play.
 
+mod database;
 mod logins;
 
 use super::history::{Change, Step};
@@ -9,15 +10,19 @@ use crate::stories::verdict::{self, Rule, Verdict};
 
 type Check = fn(&[Step], &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 8] = [
-    (1, "Every change is intended", check_deletions),
-    (2, "Every apply passes the gate", check_writes),
-    (12, "The Workspace converges", logins::check_credentials),
-    (14, "An apply matches its review", logins::check_hosts),
-    (15, "An approval survives a rotation", logins::check_digests),
-    (SECRETS, "Secrets stay secret", logins::check_secrets),
-    (19, "No object is orphaned or duplicated", check_orphans),
-    (27, "A pull request's report is current", check_reports),
+#[rustfmt::skip]
+pub(super) const RULES: [Rule<&[Check]>; 11] = [
+    (1, "Every change is intended", &[check_deletions, database::check_followers]),
+    (2, "Every apply passes the gate", &[check_writes]),
+    (7, "Reported drift stays", &[database::check_reported_drift]),
+    (8, "Ignored drift stays", &[database::check_ignored_drift]),
+    (11, "Ordinary work needs no approval", &[database::check_obstacles, database::check_returning_changes]),
+    (12, "The Workspace converges", &[logins::check_credentials, database::check_readiness, database::check_recovery]),
+    (14, "An apply matches its review", &[logins::check_hosts]),
+    (15, "An approval survives a rotation", &[logins::check_digests]),
+    (SECRETS, "Secrets stay secret", &[logins::check_secrets]),
+    (19, "No object is orphaned or duplicated", &[check_orphans, database::check_records]),
+    (27, "A pull request's report is current", &[check_reports]),
 ];
 
 const SECRETS: usize = 16;
@@ -29,7 +34,9 @@ const TURNED_GREEN: &str = "A detour turned a status green";
 const UNREPORTED: &str = "A green report omitted a deletion";
 
 pub(super) fn judge(steps: &[Step]) -> Vec<Verdict> {
-    verdict::check_all(&RULES, |check, verdict| check(steps, verdict))
+    verdict::check_all(&RULES, |checks, verdict| {
+        checks.iter().for_each(|check| check(steps, verdict))
+    })
 }
 
 /// A published secret does not count, because the story can continue after it.

@@ -1,10 +1,12 @@
 //! The files and Kubernetes objects of a mixed story. Pure.
 
+pub(super) mod database;
+
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use ashlar_testkit::git_hosts::{BOT, DEFAULT_BRANCH};
-use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
+use ashlar_testkit::testbed::kiln::{BOTH_PROVIDERS, REQUIRED_PROVIDERS};
 use serde_json::{Value, json};
 
 use super::event::{Login, Options, Part, Stack};
@@ -56,10 +58,16 @@ pub(super) struct Site {
 
 /// The files that no edit changes.
 pub(super) fn fixed_files(options: Options) -> Files {
-    let root = format!("{REQUIRED_PROVIDERS}variable \"link\" {{ default = \"\" }}\n");
-    let roots = options.stacks().into_iter();
-    let mut files =
-        Files::from_iter(roots.map(|stack| (format!("{}/main.tf", stack.name()), Some(root.clone()))));
+    let root = |stack: Stack| {
+        let (providers, resources) = match options.database.stack == Some(stack) {
+            true => (BOTH_PROVIDERS, database::resources(options.database)),
+            false => (REQUIRED_PROVIDERS, String::new()),
+        };
+        let text = format!("{providers}variable \"link\" {{ default = \"\" }}\n{resources}");
+        (format!("{}/main.tf", stack.name()), Some(text))
+    };
+
+    let mut files = Files::from_iter(options.stacks().into_iter().map(root));
     if let Some(stack) = options.file.filter(|_| options.committed) {
         files.push((
             format!("{}/inventory.ini", stack.name()),
@@ -132,6 +140,9 @@ fn source(stack: Stack, part: Part, version: usize) -> String {
         (Stack::Net, Part::Link) => ("glaze = \"VERSION\"", "output \"link\" { value = \"VERSION\" }\n"),
         (_, Part::Link) => ("clay = var.link", ""),
         (_, Part::Server) => ("clay = local_file.inventory.id", LOCAL_FILE),
+        (_, Part::Name | Part::Password | Part::Limit | Part::Rotation) => {
+            return database::setting(part, version);
+        }
     };
     let name = stack.object(part);
     // The comment keeps Git from mistaking a removed file and an added one for a rename.
@@ -180,6 +191,13 @@ pub(super) fn spec(stack: Stack, options: Options, site: &Site) -> Value {
     }
     if options.uncovered != Some(stack) {
         spec["pullRequests"] = json!({"repositoryRef": {"name": REPOSITORY}});
+    }
+    if let Some(rule) = options
+        .database
+        .drift
+        .filter(|_| options.database.stack == Some(stack))
+    {
+        spec["driftDetection"] = database::drift_detection(rule);
     }
     match stack {
         Stack::Net => spec["outputs"] = json!({"shareWith": [site.namespaces[1]]}),

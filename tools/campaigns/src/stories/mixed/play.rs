@@ -1,8 +1,10 @@
 //! The original or the replay of a story, with its own namespaces, operator, Git host and provider directory.
 
 mod cluster;
+mod database;
 mod detour;
 mod host;
+mod incident;
 mod inspect;
 mod login;
 mod queue;
@@ -142,6 +144,8 @@ impl<'a> Play<'a> {
         self.facts.writes.clear();
         self.facts.approved_hosts.clear();
         self.facts.leaks.clear();
+        self.facts.database.calls.clear();
+        self.facts.database.is_approved = false;
         let (setup, is_original) = (&now.setup, self.role == Role::Original);
         if matches!(
             event,
@@ -155,7 +159,9 @@ impl<'a> Play<'a> {
                 self.decide("approve", stack, number)?;
             }
             Event::Detour(detour) if !is_original => self.take_detour(detour, setup)?,
-            Event::Begin | Event::Approve { .. } | Event::Detour(_) => return Ok(()),
+            Event::Detour(_) => return self.retry_failed_run(),
+            Event::Begin | Event::Approve { .. } => return Ok(()),
+            Event::Incident(incident) => self.have_incident(incident, setup, next)?,
             Event::Create(_) => self.create(&next.main)?,
             Event::Commit(_) => self.commit(&setup.main, &next.main)?,
             Event::Open { stacked, .. } => {
@@ -187,7 +193,13 @@ impl<'a> Play<'a> {
             Event::Delete { stack } => self.write(|api| api.delete(&self.workspace(stack)))?,
             Event::MoveHost => self.move_host(next.moves)?,
         }
-        self.settle()
+        self.settle()?;
+
+        // A detour can cause a retry, so both plays retry after each one. Without a fault, the retry must succeed.
+        if matches!(event, Event::Detour(_)) || next.faults.is_empty() {
+            self.retry_failed_run()?;
+        }
+        Ok(())
     }
 
     fn unique_name(&mut self, prefix: &str) -> String {

@@ -1,8 +1,11 @@
 //! The results of the users' actions: the branches, the pull requests and the settings. Pure.
 
+mod database;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::event::{Detour, Edit, Event, Login, Options, Part, Stack, Verb};
+use database::Faults;
 
 /// The version of each file. The same edit of the same tree gives the same content, so digests can recur.
 pub(super) type Tree = BTreeMap<(Stack, Part), usize>;
@@ -26,6 +29,9 @@ pub(super) struct Setup {
     pub(super) denies_deletions: bool,
     /// How often the host of `app` has moved.
     pub(super) moves: usize,
+    pub(super) faults: Faults,
+    /// Whether an incident has called for a replacement. Previews of different ages would then disagree about a denial.
+    has_replacements: bool,
     /// Only the replay suspends Workspaces.
     pub(super) suspended: BTreeSet<Stack>,
     /// The edit of the last `revert`, until the default branch changes.
@@ -92,7 +98,7 @@ impl Setup {
             }
             Event::Manual { stack } => self.is_declared(stack) && next.manual.insert(stack),
             Event::Auto { stack } => next.manual.remove(&stack),
-            Event::Deny => !std::mem::replace(&mut next.denies_deletions, true),
+            Event::Deny => !std::mem::replace(&mut next.denies_deletions, true) && !self.has_replacements,
             Event::Allow => std::mem::take(&mut next.denies_deletions),
             Event::CloseWindow { stack } => self.is_declared(stack) && next.closed_windows.insert(stack),
             Event::OpenWindow { stack } => next.closed_windows.remove(&stack),
@@ -103,6 +109,7 @@ impl Setup {
                 next.moves += 1;
                 !matches!(self.options.login?, Login::Session | Login::BlindSession)
             }
+            Event::Incident(incident) => next.have_incident(incident)?,
             Event::Detour(detour) => next.take_detour(detour)?,
         };
         applies.then_some(next)
@@ -173,6 +180,7 @@ impl Setup {
             Part::Db | Part::Web => !next.contains_key(&(stack, part)),
             Part::Link => stack != Stack::Net && differs((Stack::Net, part)),
             Part::Server => differs((stack, part)),
+            Part::Name | Part::Password | Part::Limit | Part::Rotation => false,
         };
         let files = self.main.keys().copied().filter(is_deleted);
         files.filter(|(stack, _)| self.is_managed(*stack)).collect()
@@ -184,6 +192,9 @@ fn initial(options: Options) -> Tree {
     for stack in options.stacks() {
         tree.extend([Part::Db, Part::Web, Part::Link].map(|part| ((stack, part), 0)));
         tree.extend((options.file == Some(stack)).then_some(((stack, Part::Server), 0)));
+        if options.database.stack == Some(stack) {
+            tree.extend(Part::DATABASE.map(|part| ((stack, part), 0)));
+        }
     }
     tree
 }

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::event::{Detour, Event, Stack};
+use super::event::{Detour, Event, Incident, Object, Stack};
+use super::history::Database;
 use super::setup::Setup;
 
 #[derive(Clone, Default)]
@@ -21,6 +22,7 @@ pub(super) struct View {
     pub(super) reasons: BTreeMap<Stack, String>,
     /// The pending plans, and with the number of a pull request, the previews.
     pub(super) plans: BTreeMap<(Stack, Option<usize>), Plan>,
+    pub(super) database: Database,
 }
 
 #[derive(Clone, Default)]
@@ -30,7 +32,7 @@ pub(super) struct Plan {
     pub(super) changes: BTreeSet<(String, String)>,
     /// The changes that a rejection may hold. For a preview, they include those of earlier previews.
     pub(super) held: BTreeSet<(String, String)>,
-    /// False if the plan waits only for a window.
+    /// False if the plan waits only for a window, or if its obstacle names another remedy.
     pub(super) accepts_approval: bool,
     /// For `app`, the host that was current when the digest first appeared.
     pub(super) host: String,
@@ -48,8 +50,14 @@ impl Situation {
     pub(super) fn after(&self, event: &Event) -> Option<Setup> {
         let applies = match *event {
             Event::Detour(Detour::Resume | Detour::Restart | Detour::Wait { .. }) => true,
+            Event::Incident(Incident::Recover) => true,
             // With different objects, the same event can rightly have a different result.
             _ if self.is_behind() => false,
+            Event::Incident(incident) => self.allows(incident),
+            Event::Approve {
+                stack,
+                number: Some(_),
+            } if self.may_split_password(stack) => false,
             Event::Approve { stack, number } => self.original.plans.get(&(stack, number))?.accepts_approval,
             // Omitting a rejection would grant something, so both plays need the plan.
             Event::Reject { stack, number } => {
@@ -71,9 +79,37 @@ impl Situation {
         self.setup.after(event).filter(|_| applies)
     }
 
+    /// A change outside Ashlar needs an up-to-date database, so that the judge can attribute the next plan to it.
+    fn allows(&self, incident: Incident) -> bool {
+        [&self.original, &self.replay].into_iter().all(|view| {
+            let database = &view.database;
+            let is_ready_with = |object| database.is_ready && database.count(object) == 1;
+            match incident {
+                Incident::FailUpdates { .. } | Incident::Recover => true,
+                Incident::Outage { .. } | Incident::CheckDrift => !database.reason.is_empty(),
+                Incident::Interrupt { .. } => {
+                    is_ready_with(Object::Release) && database.pending.is_empty() && view.is_ready(Stack::Net)
+                }
+                Incident::Lose { object } => is_ready_with(object),
+                Incident::Drift { .. } => is_ready_with(Object::Owner),
+                Incident::Renew => is_ready_with(Object::Cert),
+            }
+        })
+    }
+
+    /// Whether a preview could include a retry or a correction that writes the generated password to only one role.
+    fn may_split_password(&self, stack: Stack) -> bool {
+        let options = self.setup.options.database;
+        let is_settled = |view: &View| view.database.is_ready && view.database.pending.is_empty();
+        options.stack == Some(stack)
+            && options.generated
+            && !(is_settled(&self.original) && is_settled(&self.replay))
+    }
+
     /// Whether the replay's objects differ from the original's, for example during a suspension.
     pub(super) fn is_behind(&self) -> bool {
         self.original.objects != self.replay.objects
+            || self.original.database.contents() != self.replay.database.contents()
     }
 
     /// Whether the replay repeats an approval of the original. Its plan must have the same host and no other changes.
@@ -112,7 +148,7 @@ impl Situation {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::stories::mixed::event::Line;
+    use crate::stories::mixed::{event::Line, history::Real};
 
     /// A situation in which the plans of `app` delete these objects.
     fn pending(original: &[&str], replay: &[&str]) -> Situation {
@@ -155,6 +191,26 @@ mod tests {
     fn a_rejection_needs_the_plan_in_both_plays() {
         assert!(applies(&pending(&["db"], &["db"]), "reject app"));
         assert!(!applies(&pending(&["db"], &[]), "reject app"));
+    }
+
+    #[test]
+    fn an_outside_change_needs_a_ready_database_in_both_plays() {
+        let mut now = Situation::default();
+        now.setup = now
+            .after(&Line::parse("create --database app").unwrap().event)
+            .unwrap();
+        for view in [&mut now.original, &mut now.replay] {
+            view.database.objects.push(Real {
+                object: Object::Release,
+                id: String::new(),
+                is_recorded: true,
+            });
+        }
+
+        now.original.database.is_ready = true;
+        assert!(!applies(&now, "lose release"));
+        now.replay.database.is_ready = true;
+        assert!(applies(&now, "lose release") && !applies(&now, "lose volume"));
     }
 
     #[test]

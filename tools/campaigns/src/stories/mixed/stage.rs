@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, anyhow};
 
 use super::event::{Event, Line, Options};
-use super::history::Step;
+use super::history::{SPLIT_OBSTACLE, Step};
 use super::judge;
 use super::play::{Play, Role};
 use super::situation::Situation;
@@ -123,9 +123,16 @@ impl driver::Stage for Stage<'_> {
         is_stuck(&self.now, self.has_violation)
     }
 
-    /// The replay may stay behind, so only a suspension needs to end.
+    /// The replay may stay behind, so only suspensions and the faults of the database need to end.
     fn repair(&mut self) -> Result<()> {
-        self.play_text("resume").map(drop)
+        self.play_text("resume")?;
+        self.play_text("recover")?;
+
+        let is_split = self.now.original.database.obstacles.contains(SPLIT_OBSTACLE);
+        if let Some(stack) = self.now.setup.options.database.stack.filter(|_| is_split) {
+            self.play_text(&format!("commit update {} rotation", stack.name()))?;
+        }
+        Ok(())
     }
 
     fn steps(&self) -> Vec<Played> {

@@ -2,6 +2,8 @@
 //!
 //! A detour can only lose a restriction that exists, so detours are likelier after a rejection, a denial or a deletion.
 
+mod database;
+
 use super::event::{Detour, Event, Line, Stack};
 use super::situation::Situation;
 use crate::stories::generator::{self, Random, Row, when};
@@ -70,7 +72,7 @@ impl generator::Weights for Weights {
         let is_pending = now.original.plans.contains_key(&(Stack::App, None));
         // Time passes between a plan and its approval.
         let delay = when(is_pending && !is_detour && *last != Event::MoveHost, 70);
-        vec![
+        let mut rows = vec![
             // Each open pull request is previewed again after every apply, so there are at most two.
             (Work, when(open == 0, 45) + when(open == 1, 4), "open EDIT --stacked||||||"),
             (Work, 4, "push NUMBER EDIT"),
@@ -113,7 +115,9 @@ impl generator::Weights for Weights {
             (Work, 3, "reconcile STACK"),
             (Work, 2 + boost / 4, "restart"),
             (Work, 2 + boost / 4, "wait 2h|2d|100d"),
-        ]
+        ];
+        rows.extend(database::rows(now, last));
+        rows
     }
 
     fn fill(&mut self, random: &mut Random<Topic>, word: &str, now: &Situation) -> Option<String> {
@@ -130,7 +134,8 @@ impl generator::Weights for Weights {
             ("STACK", _) => "app|app|net|far",
             ("FILE", _) => FILES,
             ("LOGIN", _) if random.is_in_focus(Topic::Logins) => LOGINS,
-            ("LOGIN", _) => "",
+            ("LOGIN", _) => return Some(database::options(random)),
+            ("DATABASE", _) => return now.setup.options.database.stack.map(Stack::name),
             ("WAIT", _) => "--wait=2h|--wait=2d|--wait=100d|||",
             _ => word,
         };
@@ -151,7 +156,11 @@ mod tests {
     fn every_kind_of_event_has_a_template() {
         let mut now = Situation::default();
         assert!(!kinds_without_template::<Weights>(&now, &Event::Begin).contains(&"create".to_owned()));
-        for text in ["create", "open remove app db", "revert update app web"] {
+        for text in [
+            "create --database app",
+            "open remove app db",
+            "revert update app web",
+        ] {
             now.setup = now.setup.after(&Line::parse(text).unwrap().event).unwrap();
         }
         assert_eq!(kinds_without_template::<Weights>(&now, &Event::Begin), ["create"]);

@@ -31,6 +31,9 @@ impl Play<'_> {
                 .post(&self.collection(index, "repositories"), &repository)?;
         }
         self.create_login()?;
+        if self.options.database.unique_names {
+            self.world.require_unique_names()?;
+        }
         for (&stack, name) in &self.names {
             let spec = manifest::spec(stack, self.options, &self.site);
             self.api.create_workspace(self.namespace(stack), name, &spec)?;
@@ -83,6 +86,8 @@ impl Play<'_> {
             self.facts.approved_hosts.push(plan.host.clone());
         }
 
+        self.facts.database.is_approved |= verb == "approve" && self.options.database.stack == Some(stack);
+
         let has_moved = stack == Stack::App && plan.host != self.provider_host;
         let path = self.workspace(stack);
 
@@ -134,9 +139,17 @@ impl Play<'_> {
         self.patch(stack, &json!({"spec": spec}))
     }
 
-    /// Does nothing if the deletion of the Workspace has ended.
     fn patch(&self, stack: Stack, patch: &Value) -> Result<()> {
-        match self.write(|api| api.patch(&self.workspace(stack), patch)) {
+        self.write_workspace(stack, |api, path| api.patch(path, patch))
+    }
+
+    /// `request` gets the path of the Workspace. Does nothing if the deletion of the Workspace has ended.
+    pub(super) fn write_workspace(
+        &self,
+        stack: Stack,
+        request: impl FnOnce(&Api, &str) -> Result<()>,
+    ) -> Result<()> {
+        match self.write(|api| request(api, &self.workspace(stack))) {
             Err(error) if error.to_string().contains("failed (404)") => Ok(()),
             result => result,
         }

@@ -8,10 +8,13 @@ use ashlar_testkit::git_hosts::{GitHost as _, StatusState};
 use serde_json::Value;
 
 use super::Play;
-use crate::stories::api::{CORE, decode_state, has_open_request, is_working, items, list, reason, text};
+use super::database::{DATABASE_PROVIDER, approval_obstacles, ids_in_state};
+use crate::stories::api::{
+    CORE, condition, has_open_request, is_run_due, is_working, items, list, reason, text,
+};
 use crate::stories::canary;
 use crate::stories::mixed::event::Stack;
-use crate::stories::mixed::history::Change;
+use crate::stories::mixed::history::{Change, SPLIT_OBSTACLE};
 use crate::stories::mixed::manifest::NOISY_OBJECT;
 use crate::stories::mixed::situation::Plan;
 use crate::stories::operator::{POLL, QUIET_POLLS, STEP_TIMEOUT};
@@ -48,6 +51,7 @@ impl Play<'_> {
                 self.idle += POLL * QUIET_POLLS;
                 let is_current = self.has_fetched(&workspaces)?
                     && !self.awaits_ready_dependency(&workspaces)
+                    && !workspaces.iter().flatten().any(is_run_due)
                     && self.has_reported(&requests)?;
                 if idle > PATIENCE || is_current {
                     if self.skip_backoff(&workspaces[0])? {
@@ -58,6 +62,7 @@ impl Play<'_> {
                     self.read_leaks()?;
                     self.read_statuses()?;
                     self.read_orphans(&workspaces)?;
+                    self.read_database(&workspaces[0])?;
                     return self.read_log();
                 }
             }
@@ -205,12 +210,8 @@ impl Play<'_> {
                     let suffix = text(&workspace["spec"]["state"]["secretSuffix"]);
                     secret["metadata"]["name"] == format!("tfstate-default-{suffix}")
                 };
-                // A lock alone creates a Secret without a state.
-                if workspaces.iter().any(names_state) && !text(&secret["data"]["tfstate"]).is_empty() {
-                    let state = decode_state(&secret["data"]["tfstate"])?;
-                    let instances =
-                        items(&state["resources"]).flat_map(|resource| items(&resource["instances"]));
-                    managed.extend(instances.map(|instance| text(&instance["attributes"]["id"]).to_owned()));
+                if workspaces.iter().any(names_state) {
+                    managed.extend(ids_in_state(&secret)?);
                 }
             }
         }
@@ -226,6 +227,10 @@ impl Play<'_> {
         let entries = self.world.log_from(self.log_lines)?;
         self.log_lines += entries.len();
         for entry in entries {
+            if entry.provider == DATABASE_PROVIDER {
+                self.record_call(&entry);
+                continue;
+            }
             if entry.event != "finish" || !entry.is_change() {
                 continue;
             }
@@ -258,8 +263,12 @@ fn status_of(objects: &[Value], number: u64) -> &Value {
 }
 
 fn pending_plan(status: &Value) -> Option<Plan> {
+    let obstacles = approval_obstacles(status);
     let accepts_approval = match reason(status) {
+        _ if obstacles.contains(SPLIT_OBSTACLE) => false,
         "AwaitingApproval" | "ApprovalRejected" => true,
+        // A correction that `spec.driftDetection` withholds leaves the Workspace ready.
+        _ if obstacles.contains("DriftDetected") && condition(status, "Ready")["status"] == "True" => true,
         "AwaitingWindow" => false,
         _ => return None,
     };

@@ -5,7 +5,7 @@ use ashlar_testkit::testbed::kiln::Entry;
 use serde_json::{Value, json};
 
 use super::Play;
-use crate::stories::api::{CORE, make_run_due, reason, text};
+use crate::stories::api::{CORE, is_run_due, make_run_due, reason};
 use crate::stories::canary::MARKER;
 use crate::stories::mixed::event::{Login, Stack};
 use crate::stories::mixed::history::Write;
@@ -40,9 +40,7 @@ impl Play<'_> {
     pub(super) fn run_check(&mut self) -> Result<()> {
         let path = self.workspace(Stack::App);
         self.write(|api| make_run_due(api, &path))?;
-        self.wait_for("run a drift check", |play| {
-            Ok(!text(&play.api.get(&path)?["status"]["nextRunAt"]).starts_with("2000"))
-        })
+        self.wait_for("run a drift check", |play| Ok(!is_run_due(&play.api.get(&path)?)))
     }
 
     /// After an apply has found another host, the next plan follows a back-off. Returns whether that has just been skipped.
