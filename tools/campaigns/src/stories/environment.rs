@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::Once;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -27,6 +28,8 @@ pub(super) struct Environment<'a> {
     pub(super) users: BTreeMap<User, Api>,
     /// Contains the provider's directories.
     pub(super) worlds: PathBuf,
+    /// False for an old release, whose clock cannot be advanced.
+    pub(super) has_test_clock: bool,
     namespaces: AtomicUsize,
     controller_manager: Once,
 }
@@ -65,11 +68,25 @@ pub(super) fn run(
         git: GitServer::start(&testbed, tools)?,
         users: BTreeMap::from([(User::Admin, testbed.api.clone())]),
         worlds,
+        has_test_clock: has_test_clock(ashlar)?,
         namespaces: 0.into(),
         controller_manager: Once::new(),
     };
     (definition.prepare)(&mut environment)?;
     testbed.diagnose(work(&environment), &[])
+}
+
+fn has_test_clock(ashlar: &Path) -> Result<bool> {
+    let help = Command::new(ashlar)
+        .args(["run", "--test-clock=unused", "--help"])
+        .output()?;
+    if !help.status.success() {
+        println!(
+            "{} has no test clock, so no time passes in mixed stories",
+            ashlar.display()
+        );
+    }
+    Ok(help.status.success())
 }
 
 impl Environment<'_> {

@@ -84,7 +84,7 @@ impl<'a> Play<'a> {
     ) -> Result<Self> {
         let name = format!("{story}-{role:?}").to_lowercase();
         let world = World::create(environment.worlds.join(&name))?;
-        let clock = (role == Role::Replay)
+        let clock = (role == Role::Replay && environment.has_test_clock)
             .then(|| Clock::new(world.path().join("clock")))
             .transpose()?;
         let namespaces = [name.clone(), format!("{name}-second")];

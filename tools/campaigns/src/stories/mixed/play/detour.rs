@@ -210,6 +210,10 @@ impl Play<'_> {
     fn advance_clock(&mut self, span: Span) -> Result<()> {
         let before = self.operator_hour()?;
         self.world.expire_logins()?;
+        if !self.environment.has_test_clock {
+            return Ok(());
+        }
+
         self.clock
             .as_ref()
             .context("only the replay has a clock")?
