@@ -6,6 +6,7 @@ use super::Topic::{self, Work};
 use crate::stories::generator::{Random, Row, when};
 use crate::stories::mixed::event::{Event, Incident, Object, Stack};
 use crate::stories::mixed::history::SPLIT_OBSTACLE;
+use crate::stories::mixed::manifest::database::DRIFTED_LIMIT;
 use crate::stories::mixed::situation::Situation;
 
 const STACKS: &str =
@@ -40,6 +41,8 @@ pub(super) fn rows(now: &Situation, last: &Event) -> Vec<Row<Topic>> {
     let has_begun = matches!(last, Event::Incident(Incident::FailUpdates { .. }));
     let needs_remedy = faults.is_empty() && database.obstacles.contains(SPLIT_OBSTACLE);
     let is_returning = options.returning.is_some();
+    let owner = database.role(Object::Owner);
+    let can_drift = options.drift.is_some() && owner.is_some_and(|owner| owner.connection_limit != DRIFTED_LIMIT);
     let can_block = is_returning && stack == Stack::Net;
     let is_checked = *last == Event::Incident(Incident::CheckDrift);
     let is_manual = now.setup.manual.contains(&stack);
@@ -54,7 +57,8 @@ pub(super) fn rows(now: &Situation, last: &Event) -> Vec<Row<Topic>> {
         (Work, 1 + when(awaits_edit(Object::Copy) || needs_remedy, 400), "commit update DATABASE rotation"),
         (Work, when(now.setup.requests.is_empty(), 3), "open update DATABASE password|limit|name|rotation"),
         (Work, 5, "lose release|volume|copy"),
-        (Work, 3 + when(options.drift.is_some(), 16) + when(has_begun, 40), "drift limit|limit|comment"),
+        (Work, 2 + when(can_drift, 25 + when(is_returning, 60)), "drift limit"),
+        (Work, 3 + when(has_begun, 40), "drift comment"),
         (Work, 2, "renew"),
         (Work, 1 + when(is_returning, 8) + when(can_block && is_manual && database.is_ready, 60), "check-drift"),
         (Work, when(is_first, 15 + when(can_block, 80)), "manual DATABASE"),
