@@ -1,0 +1,7 @@
+# An apply that stops before a recreation keeps the record.
+mixed
+create --database app
+interrupt kill
+recover
+interrupt cancel
+recover
