@@ -225,10 +225,11 @@ spec:
                     description: >-
                       With `Enabled` (the default), a plan needs approval under every policy if it
                       undoes a state edit, repeats cancelled changes, recreates objects that may be in
-                      another account, destroys a state that is in use or that a GitOps tool still
-                      desires, or has deletions that follow a lost file, an unpreviewed merge, a state
-                      adoption or a switch to a Flux source. `Disabled` leaves such plans to `policy`. It
-                      does not affect rejections, recoveries, other writers or PlanPolicies.
+                      another account, splits a generated value, destroys a state that is in use or that
+                      a GitOps tool still desires, or has deletions that follow a missing object, a
+                      lost file, an unpreviewed merge, a state adoption or a switch to a Flux source.
+                      `Disabled` leaves such plans to `policy`. It does not affect rejections, recoveries,
+                      other writers or PlanPolicies.
                     enum:
                     - Enabled
                     - Disabled
@@ -463,7 +464,9 @@ spec:
                   corrected like any other change.
                 properties:
                   ignore:
-                    description: Drift that is not reported, and that a drift correction leaves alone.
+                    description: >-
+                      Drift and recurring changes that are not reported, and that a plan without an
+                      edit leaves alone.
                     items:
                       description: Selects drift to ignore.
                       properties:
@@ -495,8 +498,7 @@ spec:
                         preserve:
                           description: >-
                             If true, no plan updates these attributes, as with `lifecycle.ignore_changes`.
-                            By default, a plan that also has other changes reverts their drift, with a
-                            warning.
+                            By default, a plan that applies an edit reverts their drift, with a warning.
                           type: boolean
                       required:
                       - address
@@ -505,7 +507,7 @@ spec:
                     type: array
                   mode:
                     default: Correct
-                    description: "`Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also plans, but a plan that only corrects drift always needs a user's approval, and the Workspace stays ready. `Disabled` creates no periodic plans."
+                    description: "`Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also plans, but a plan that only corrects drift or repeats recurring changes always needs a user's approval, and the Workspace stays ready. `Disabled` creates no periodic plans."
                     enum:
                     - Correct
                     - Report
@@ -2492,7 +2494,7 @@ spec:
                         type: string
                       type: array
                     reason:
-                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`, `ObjectsMissing`, `FilesLost`, `BackendChanged` or `DeletionNotPreviewed`."
+                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`, `ObjectsMissing`, `FollowsMissingObject`, `GeneratedValueSplit`, `FilesLost`, `BackendChanged` or `DeletionNotPreviewed`."
                       type: string
                     since:
                       description: Time at which the hold began.
@@ -2993,6 +2995,11 @@ spec:
                             deleted:
                               description: True if the object no longer exists.
                               type: boolean
+                            renewal:
+                              description: >-
+                                True if nobody has changed the object, but its provider asks for a replacement,
+                                as for a certificate that expires.
+                              type: boolean
                             type:
                               description: Resource type.
                               type: string
@@ -3047,6 +3054,34 @@ spec:
                       True if `spec.plan.targets` or `spec.plan.exclude` limits the plan, so other
                       changes may remain.
                     type: boolean
+                  recurring:
+                    description: >-
+                      Changes that return after every apply. `warnings` names them. Absent if there
+                      are none.
+                    properties:
+                      count:
+                        description: Number of resource instances and outputs with such a change, other than drift.
+                        format: int64
+                        type: integer
+                      drifted:
+                        default: 0
+                        description: >-
+                          Number of resource instances whose drift returns after each correction.
+                          `status.plan.drift` counts them too.
+                        format: int64
+                        type: integer
+                      explainsPlan:
+                        description: >-
+                          True if every change in the plan returns, reverts drift, or follows from a
+                          change that does.
+                        type: boolean
+                      ignoreHash:
+                        description: "Hash of `spec.driftDetection.ignore`. For internal use: if it does not match, the operator plans again."
+                        type: string
+                    required:
+                    - count
+                    - ignoreHash
+                    type: object
                   replaced:
                     description: Entries of `spec.plan.replace` that this plan or an earlier one handles.
                     items:

@@ -11,6 +11,7 @@ mod delivery;
 mod docs;
 mod events;
 mod execution;
+mod failures;
 mod fleet;
 mod gate;
 mod inputs;

@@ -105,7 +105,9 @@ pub use settings::backend::{
 };
 pub use settings::credentials::{CredentialFile, ServiceAccountToken};
 pub use settings::dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey};
-pub use settings::drift::{DriftDetection, DriftIgnore, DriftMode, DriftStatus, DriftedResource};
+pub use settings::drift::{
+    DriftDetection, DriftIgnore, DriftMode, DriftStatus, DriftedResource, RecurringStatus,
+};
 pub use settings::execution::{Execution, ExecutionMode, JobResources};
 pub use settings::provider_config::{
     ClusterProviderConfig, ClusterProviderConfigSpec, ProviderConfig, ProviderConfigKind, ProviderConfigRef,

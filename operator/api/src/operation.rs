@@ -118,7 +118,7 @@ pub enum OperationType {
     Import,
     /// Marks a resource instance for replacement.
     Taint,
-    /// Removes the replacement mark from a resource instance.
+    /// Removes the replacement mark from a resource instance, or records its unconfirmed update as done.
     Untaint,
     /// Replaces the state with an earlier version.
     RestoreState,

@@ -221,6 +221,12 @@ reasons! {
     CheckInconclusive,
     /// The plan needs approval because a check passed without seeing changed values that the configuration masks.
     CheckMaskedValues,
+    /// An update did not succeed, and no plan has repeated or confirmed it.
+    UpdateUnconfirmed,
+    /// Deletions are held because they only follow from another object that was not found.
+    FollowsMissingObject,
+    /// Changes are held because they would write a generated ephemeral value to only some of the resources that use it.
+    GeneratedValueSplit,
 }
 
 impl Reason {

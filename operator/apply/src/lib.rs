@@ -36,6 +36,10 @@
 //! that they reach neither a resource nor the state. Before each provider is configured, the caller compares the
 //! provider's arguments with the plan.
 //!
+//! **Failures are remembered on request.** With [`Hooks::remembers_failures`](ashlar_plan::Hooks::remembers_failures), the
+//! state records each update until it has succeeded (`steps/attempt.rs`). It also retains the objects that the plan did
+//! not find, until a new object replaces them or the whole apply has succeeded.
+//!
 //! **The result does not depend on whether the plan was stored.** Storing a plan drops details of values, such as the
 //! precision of numbers. The CLI does not store a plan that it applies directly, so it drops the same details with
 //! [`wire::round_trip`](ashlar_plan::wire::round_trip), which encodes and decodes one change at a time.
@@ -46,7 +50,7 @@
 //! |---|---|
 //! | `scheduler` | Starts steps and saves, and handles stop requests |
 //! | `stop_deadlines` | Decides when a stopped apply cancels and kills its providers |
-//! | `second_read` | Reads the inputs of a plan again, without applying it |
+//! | `second_read` | Reads the inputs or the missing objects of a plan again, without applying it |
 //! | `preflight` | Configures providers before the first change, if the caller has a [`Preflight`] |
 //! | `renewal` | Evaluates provider configurations with data sources that are read again |
 //! | `steps` | Executes each kind of step |
@@ -83,4 +87,4 @@ pub use check_results::check_results;
 pub use compat::*;
 pub use model::{ApplyResult, Counts, GracePeriods, Inputs, Persistence, Preflight};
 pub use scheduler::{apply, apply_with_hooks, apply_with_preflight};
-pub use second_read::{Reading, read_again};
+pub use second_read::{Reading, find_missing_objects, read_again};

@@ -107,6 +107,10 @@ async fn apply_and_save(
         return not_started(&plan.previous_state, diags);
     }
 
+    if completion == Completion::Finished && !diags.has_errors() {
+        context.forget_missing_objects();
+    }
+
     let checks = match plan.options.mode {
         // A refresh-only apply stores the state that was refreshed during planning, so the plan's results apply.
         Mode::RefreshOnly => check_results(&plan.checks),

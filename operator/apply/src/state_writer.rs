@@ -140,6 +140,29 @@ impl<'a> StateWriter<'a> {
         Ok(())
     }
 
+    /// Replaces a current object just before a provider call. The intent of that call makes the record durable.
+    ///
+    /// This causes no save, because the result of the call replaces the object again.
+    pub(crate) fn record_before_call(
+        &self,
+        address: &ResourceInstance,
+        provider: &ProviderConfig,
+        object: Arc<Object>,
+    ) -> Result<(), Diags> {
+        let outcome = ObjectOutcome {
+            address: address.clone(),
+            deposed: None,
+            provider: provider.clone(),
+            object: Some(object),
+        };
+        let record = outcome.encode()?;
+
+        // Crash safety: update the state first, as in `record_outcome`.
+        Arc::make_mut(&mut self.inner.lock().state).set(address, None, provider, outcome.object);
+        self.journal.enqueue(record);
+        Ok(())
+    }
+
     /// Deposes an object or restores it. A single record covers the move, so a crash neither duplicates nor loses the
     /// object.
     pub(crate) async fn relocate(

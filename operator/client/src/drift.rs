@@ -10,7 +10,7 @@ use ashlar_status::StatusView;
 pub struct Group<'a> {
     /// The resource type.
     pub ty: &'a str,
-    /// The attribute's path, or `(deleted)`.
+    /// The attribute's path, `(deleted)` or `(renewal)`.
     pub attribute: &'a str,
     /// The number of resource instances.
     pub resources: usize,
@@ -36,8 +36,14 @@ pub fn group<'a>(
             .saturating_sub(drift.resources.len());
 
         for resource in &drift.resources {
-            let attributes = resource.attributes.iter().map(String::as_str);
-            for attribute in attributes.chain(resource.deleted.then_some("(deleted)")) {
+            let attributes: Vec<&str> = if resource.renewal {
+                vec!["(renewal)"]
+            } else if resource.deleted {
+                vec!["(deleted)"]
+            } else {
+                resource.attributes.iter().map(String::as_str).collect()
+            };
+            for attribute in attributes {
                 let group = groups.entry((&resource.ty, attribute)).or_insert_with(|| Group {
                     ty: &resource.ty,
                     attribute,

@@ -103,6 +103,7 @@ pub use planner::{
     evaluate_state::evaluate_state,
     generate::{generated_file, locate::locate_generated},
     inputs::{Inputs, PlanResult, fetch_schemas, fetch_schemas_of},
+    missing::{MissingObject, missing_objects},
     pipeline::{plan, plan_with_hooks},
 };
 pub use render::{show, text};

@@ -14,6 +14,7 @@
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|
 //! | `recorder` | Collects the evaluated arguments, and analyzes the finished walk |
+//! | `shared` | Finds the ephemeral values that several write-only arguments use |
 //! | `reads` | Lists the attributes that the changes and providers refer to, and looks them up in a state |
 //! | `fingerprint` | Hashes the values that the apply uses again |
 //! | `origin` | Finds the sources of a provider's arguments |
@@ -25,8 +26,10 @@ mod origin;
 mod reads;
 mod recorder;
 mod selector;
+mod shared;
 mod trace;
 
 pub use origin::{Block, BlockArguments, Origin, Origins};
 pub use reads::{Attribute, Observed, Reads};
 pub use recorder::{Provenance, Recorder};
+pub use shared::{Delivery, Recipient, SharedValues};

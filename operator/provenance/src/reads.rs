@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::{InstanceKey, Mode, Module, ResourceInstance};
+use ashlar_addr::{Mode, Module, ResourceInstance};
 use ashlar_config::Tree;
 use ashlar_eval::Subject;
 use ashlar_plan::{Action, FinishedWalk};
@@ -21,7 +21,7 @@ use serde_json::Value as Json;
 use crate::{
     fingerprint::add_actions,
     origin::{Block, BlockArguments, add_block},
-    selector::{Key, Selector},
+    selector::{Key, Selector, within},
     trace::{Context, Trace},
 };
 
@@ -162,18 +162,6 @@ fn add_changes<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
                 trace.add_body(&context, body, &[]);
             }
         }
-    }
-}
-
-/// Returns the part of `selector` that applies inside the instance `key`, or `None` if it selects another instance. If
-/// the resource has `count` or `for_each`, the selector's first element is the instance key, which is removed.
-fn within<'s>(key: &InstanceKey, selector: &'s [Key]) -> Option<&'s [Key]> {
-    match (key, selector) {
-        (InstanceKey::None, _) | (_, []) => Some(selector),
-        (_, [None, rest @ ..]) => Some(rest),
-        (InstanceKey::Int(index), [Some(name), rest @ ..]) => (index.to_string() == *name).then_some(rest),
-        (InstanceKey::String(key), [Some(name), rest @ ..]) => (**key == **name).then_some(rest),
-        (InstanceKey::Wildcard, _) => None,
     }
 }
 

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use ashlar_addr::ResourceInstance;
-use ashlar_plan::FinishedWalk;
+use ashlar_plan::{FinishedWalk, Plan};
 use ashlar_value::Value;
 use parking_lot::Mutex;
 
@@ -13,6 +13,7 @@ use crate::{
     fingerprint::{self, Arguments},
     origin::{BlockArguments, Origins},
     reads::Reads,
+    shared::{self, Ephemerals, SharedValues},
 };
 
 /// What the apply of a plan depends on.
@@ -34,6 +35,7 @@ pub struct Provenance {
 pub struct Recorder<'k> {
     key: &'k [u8],
     arguments: Mutex<HashMap<ResourceInstance, Arguments>>,
+    ephemerals: Mutex<Ephemerals>,
     result: Mutex<Provenance>,
 }
 
@@ -43,6 +45,7 @@ impl<'k> Recorder<'k> {
         Self {
             key,
             arguments: Mutex::default(),
+            ephemerals: Mutex::default(),
             result: Mutex::default(),
         }
     }
@@ -51,6 +54,22 @@ impl<'k> Recorder<'k> {
     pub fn change_planned(&self, address: &ResourceInstance, arguments: &Value) {
         let arguments = Arguments::new(self.key, arguments);
         self.arguments.lock().insert(address.clone(), arguments);
+    }
+
+    /// Implements [`ashlar_plan::Hooks::ephemeral_opened`].
+    pub fn ephemeral_opened(&self, address: &ResourceInstance, result: &Value) {
+        self.ephemerals
+            .lock()
+            .results
+            .insert(address.clone(), result.clone());
+    }
+
+    /// Implements [`ashlar_plan::Hooks::ephemeral_used`].
+    pub fn ephemeral_used(&self, address: &ResourceInstance, arguments: &Value) {
+        self.ephemerals
+            .lock()
+            .arguments
+            .insert(address.clone(), arguments.clone());
     }
 
     /// Implements [`ashlar_plan::Hooks::walk_finished`]. `blocks` has the arguments of all providers, data sources and
@@ -70,6 +89,16 @@ impl<'k> Recorder<'k> {
             provider_reads: Reads::of_providers(walk.tree, blocks),
             origins,
         };
+
+        let mut ephemerals = self.ephemerals.lock();
+        if !ephemerals.results.is_empty() && !ephemerals.arguments.is_empty() {
+            ephemerals.connections = shared::connections(walk.tree, walk.schemas);
+        }
+    }
+
+    /// The ephemeral values that several write-only arguments use in the finished `plan`.
+    pub fn shared_values(&self, plan: &Plan) -> SharedValues {
+        self.ephemerals.lock().shared_values(plan, self.key)
     }
 
     /// Returns the result of the last walk.

@@ -1,5 +1,6 @@
 //! Selects parts of a value. A selector that does not fit a value selects all of it, so it never omits a part that is used.
 
+use ashlar_addr::InstanceKey;
 use ashlar_syntax::{Literal, Step};
 use ashlar_value::{Data, Path, PathStep, Value};
 
@@ -66,4 +67,16 @@ pub(crate) fn select(value: &Value, selector: &[Key]) -> Value {
         _ => None,
     };
     selected.map_or_else(|| value.clone(), |part| part.with_marks(value.marks()))
+}
+
+/// Returns the part of `selector` that applies inside the instance `key`, or `None` if it selects another instance. If
+/// the resource has `count` or `for_each`, the selector's first element is the instance key, which is removed.
+pub(crate) fn within<'s>(key: &InstanceKey, selector: &'s [Key]) -> Option<&'s [Key]> {
+    match (key, selector) {
+        (InstanceKey::None, _) | (_, []) => Some(selector),
+        (_, [None, rest @ ..]) => Some(rest),
+        (InstanceKey::Int(index), [Some(name), rest @ ..]) => (index.to_string() == *name).then_some(rest),
+        (InstanceKey::String(key), [Some(name), rest @ ..]) => (**key == **name).then_some(rest),
+        (InstanceKey::Wildcard, _) => None,
+    }
 }

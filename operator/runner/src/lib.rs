@@ -72,7 +72,7 @@ pub use commands::{
         plan_with_public_env,
     },
     query::{QueryOutcome, QueryRequest, query, query_with, read_queries},
-    read_again::{ReadAgainOutcome, ReadAgainRequest, read_again},
+    read_again::{ReadAgainOutcome, ReadAgainRequest, find_missing_objects, read_again},
     validate::{ValidateOutcome, validate, validate_with},
 };
 #[doc(hidden)]

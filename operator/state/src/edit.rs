@@ -17,7 +17,7 @@ pub use self::{
     push::may_replace,
     relocate::{Relocated, relocate},
 };
-use crate::{Object, State, Status, select::matching};
+use crate::{Object, State, Status, UnconfirmedUpdate, select::matching};
 
 /// Marks the current object of an instance for replacement.
 pub fn taint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags> {
@@ -33,16 +33,21 @@ pub fn taint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags>
     Ok(())
 }
 
-/// Clears the tainted status of an instance's current object.
+/// Clears the tainted status of an instance's current object. If the object is not tainted but has an
+/// [`UnconfirmedUpdate`], records that update as done.
 pub fn untaint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags> {
     let object = current_mut(state, address)?;
-    if object.status != Status::Tainted {
+    if object.status == Status::Tainted {
+        Arc::make_mut(object).status = Status::Ready;
+        return Ok(());
+    }
+
+    let Some(updated) = UnconfirmedUpdate::of(object)?.and_then(|update| update.accept(object)) else {
         let detail =
             format!("Found no taint to clear on {address}. Check that this is the intended address.");
         return Err(Diag::error("Resource instance is not tainted", detail).into());
-    }
-
-    Arc::make_mut(object).status = Status::Ready;
+    };
+    *object = Arc::new(updated);
     Ok(())
 }
 

@@ -14,9 +14,10 @@
 //! | [`edit`] | Moves, removes, taints and replaces parts of a state |
 //! | `select` | Finds the instances that match the arguments of a command |
 //! | `journal` | The journal, and recovery from it |
+//! | `sensitive` | Finds the sensitive attributes of an object without its schema |
 //! | `file` | Reads and writes the state file |
 //! | `object` | Converts between stored attributes and typed values |
-//! | `sensitive` | Finds the sensitive attributes of an object without its schema |
+//! | `private` | Separates a provider's private data from the record of an [`UnconfirmedUpdate`] |
 //! | `flat` | Decodes the attributes of Terraform 0.11 and earlier |
 //! | `layout` | Compacts and indents JSON as Terraform does |
 //! | `model` | The [`State`] and its parts |
@@ -39,6 +40,7 @@ mod journal;
 mod layout;
 mod model;
 mod object;
+mod private;
 mod select;
 mod sensitive;
 
@@ -49,7 +51,9 @@ pub use file::{
     encode::encode_journal_object,
     encryption_error,
     portable::{portable_file, portable_state},
-    read, same_content, write, write_streamed,
+    read, same_content,
+    unconfirmed::UnconfirmedUpdate,
+    write, write_streamed,
 };
 pub use journal::{Journal, outcome_from_state, replay, uncertain_changes};
 pub use layout::is_within_nesting_limit;

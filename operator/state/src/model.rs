@@ -89,7 +89,8 @@ pub struct Object {
     pub is_flat: bool,
     /// The paths of the sensitive attributes.
     pub sensitive: Vec<Path>,
-    /// The provider's private data.
+    /// The provider's private data. In a state that the operator has written, the record of an
+    /// [`UnconfirmedUpdate`](crate::UnconfirmedUpdate) can precede it; see [`Object::provider_private`].
     pub private: Arc<[u8]>,
     /// Ready or tainted.
     pub status: Status,

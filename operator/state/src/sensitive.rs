@@ -7,7 +7,7 @@
 use ashlar_value::{Data, PathStep};
 use serde_json::{Value as Json, json};
 
-use crate::model::Object;
+use crate::{Object, UnconfirmedUpdate};
 
 /// The attributes of an object, and a parallel tree in which `true` marks the sensitive parts.
 ///
@@ -31,12 +31,17 @@ pub fn attributes_and_sensitivity(object: &Object) -> (Json, Json) {
     (attributes, flags)
 }
 
-/// The strings and numbers in the sensitive attributes of an object.
+/// The strings and numbers in the sensitive attributes of an object, including those of an unconfirmed update.
 pub fn sensitive_texts(object: &Object) -> Vec<String> {
     let mut texts = Vec::new();
     if !object.sensitive.is_empty() {
         let (attributes, flags) = attributes_and_sensitivity(object);
         collect(&attributes, &flags, &mut texts);
+    }
+
+    if let Ok(Some(update)) = UnconfirmedUpdate::of(object) {
+        texts.extend(sensitive_texts(&update.before));
+        texts.extend(sensitive_texts(&update.attempted));
     }
     texts
 }

@@ -211,6 +211,8 @@ const fn classify(reason: Reason) -> Option<ReasonClass> {
         | Reason::StateInUse
         | Reason::StillDesired
         | Reason::ObjectsMissing
+        | Reason::FollowsMissingObject
+        | Reason::GeneratedValueSplit
         | Reason::FilesLost
         | Reason::BackendChanged
         | Reason::DeletionNotPreviewed => ReasonClass::NeedsApproval,
@@ -251,6 +253,7 @@ const fn classify(reason: Reason) -> Option<ReasonClass> {
         Reason::BackendLocked => failed(21, UntilUnlocked, Step),
         Reason::ReplicaLocked => failed(22, UntilUnlocked, Step),
         Reason::AwaitingHandover => failed(23, Transient, Reading),
+        Reason::UpdateUnconfirmed => failed(24, Lasting, Step),
 
         // Conditions other than `Ready`.
         Reason::ProgressingWithRetry

@@ -6,8 +6,8 @@
 use std::sync::LazyLock;
 
 use ashlar_api::{
-    ApprovalState, CheckResult, DriftStatus, Obstacle, PlanStatus, Reason, RuleResult, RunPhase, Standing,
-    Workspace, WorkspaceStatus,
+    ApprovalState, CheckResult, DriftStatus, Obstacle, PlanStatus, Reason, RecurringStatus, RuleResult,
+    RunPhase, Standing, Workspace, WorkspaceStatus,
 };
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta};
 
@@ -220,6 +220,17 @@ impl<'a> StatusView<'a> {
     /// The drift that the Workspace has not corrected or recorded yet.
     pub fn pending_drift(self) -> Option<&'a DriftStatus> {
         self.pending_plan()?.drift.as_ref()
+    }
+
+    /// Whether the current inputs are applied, and the pending plan has only changes that return after every apply.
+    pub fn has_only_recurring_changes(self) -> bool {
+        let (Some(plan), Some(inputs)) = (self.pending_plan(), &self.status.inputs) else {
+            return false;
+        };
+        let is_only_recurring = |recurring: &RecurringStatus| recurring.covers(plan.drift.as_ref());
+        self.is_current()
+            && plan.basis.inputs == inputs.digest
+            && plan.recurring.as_ref().is_some_and(is_only_recurring)
     }
 
     /// Whether an apply of the plan with this digest has started. Such a plan is never applied again, although it remains

@@ -7,4 +7,5 @@ mod evaluation_limits;
 mod limited;
 mod minimal_refresh;
 mod operations;
+mod recurring;
 mod required_version;

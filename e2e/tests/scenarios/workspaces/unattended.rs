@@ -7,7 +7,7 @@ use ashlar_e2e::{Hosts, Namespace, condition, eventually, reason};
 use serde_json::{Value, json};
 
 use crate::{
-    kiln::{self, NAME, PROVIDERS},
+    kiln::{self, NAME},
     team::Team,
 };
 
@@ -64,6 +64,19 @@ pub(crate) fn causes(workspace: &Value) -> Vec<String> {
                 .join(" ")
         })
         .collect()
+}
+
+/// A `kilnv5_role` whose resource name and object name are the same.
+pub(crate) fn role(name: &str, arguments: &str) -> String {
+    pot(name, arguments).replace("kiln_pot", "kilnv5_role")
+}
+
+/// Checks that a warning of the latest plan contains `expected`.
+#[track_caller]
+pub(crate) fn assert_warning(workspace: &Value, expected: &str) {
+    let warnings = &workspace["status"]["plan"]["warnings"];
+    let mut texts = warnings.as_array().into_iter().flatten().map(text);
+    assert!(texts.any(|text| text.contains(expected)), "{warnings:#}");
 }
 
 pub(crate) fn ready(workspace: &Value) -> String {
@@ -128,7 +141,7 @@ impl Unattended {
 
     /// Commits without notifying the operator. Every commit also changes a comment.
     pub(crate) fn commit(&self, module: &str) -> Result<String> {
-        let text = format!("# {}\n{PROVIDERS}{module}", self.unique());
+        let text = format!("# {}\n{}", self.unique(), kiln::with_providers(module));
         self.hosts.commit("pots", &[("main.tf", &text)])
     }
 
@@ -171,6 +184,10 @@ impl Unattended {
         self.settled(|status| {
             status["plan"]["kind"] != "Operation" || text(&status["conditions"][0]["reason"]) == "Suspended"
         })
+    }
+
+    pub(crate) fn explain(&self) -> Result<String> {
+        self.team.user("viewer").plugin(&format!("explain {NAME}"))
     }
 
     /// Approves or rejects the pending plan.

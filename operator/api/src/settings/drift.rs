@@ -10,11 +10,12 @@ use crate::rules;
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct DriftDetection {
     /// `Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also
-    /// plans, but a plan that only corrects drift always needs a user's approval, and the Workspace stays ready.
+    /// plans, but a plan that only corrects drift or repeats recurring changes always needs a user's approval, and the
+    /// Workspace stays ready.
     /// `Disabled` creates no periodic plans.
     #[serde(default)]
     pub mode: DriftMode,
-    /// Drift that is not reported, and that a drift correction leaves alone.
+    /// Drift and recurring changes that are not reported, and that a plan without an edit leaves alone.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub ignore: Vec<DriftIgnore>,
@@ -45,8 +46,8 @@ pub struct DriftIgnore {
     #[schemars(length(max = 64), inner(length(min = 1, max = 256)))]
     #[x_kube(validation = rules::attribute_paths())]
     pub attributes: Vec<String>,
-    /// If true, no plan updates these attributes, as with `lifecycle.ignore_changes`. By default, a plan that also has
-    /// other changes reverts their drift, with a warning.
+    /// If true, no plan updates these attributes, as with `lifecycle.ignore_changes`. By default, a plan that applies
+    /// an edit reverts their drift, with a warning.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub preserve: bool,
 }
@@ -87,8 +88,34 @@ pub struct DriftedResource {
     /// True if the object no longer exists.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub deleted: bool,
+    /// True if nobody has changed the object, but its provider asks for a replacement, as for a certificate that expires.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub renewal: bool,
     /// Paths of the first 8 attributes that changed, without keys or indexes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8))]
     pub attributes: Vec<String>,
+}
+
+/// Changes that return after every apply although the inputs are the same, for example because of `timestamp()`.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct RecurringStatus {
+    /// Number of resource instances and outputs with such a change, other than drift.
+    pub count: i64,
+    /// Number of resource instances whose drift returns after each correction. `status.plan.drift` counts them too.
+    #[serde(default)]
+    pub drifted: i64,
+    /// True if every change in the plan returns, reverts drift, or follows from a change that does.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub explains_plan: bool,
+    /// Hash of `spec.driftDetection.ignore`. For internal use: if it does not match, the operator plans again.
+    pub ignore_hash: String,
+}
+
+impl RecurringStatus {
+    /// Whether all changes of a plan with this `drift` return after every apply, or follow from changes that do.
+    pub fn covers(&self, drift: Option<&DriftStatus>) -> bool {
+        self.explains_plan && drift.is_none_or(|drift| drift.count <= self.drifted && !drift.reverts_ignored)
+    }
 }

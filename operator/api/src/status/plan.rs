@@ -9,7 +9,7 @@ use crate::{
     gate::{hold::ChangeCause, policy::RulesStatus},
     operation::OperationRef,
     plan::{attribution::Attribution, object::PlanRef},
-    settings::drift::DriftStatus,
+    settings::drift::{DriftStatus, RecurringStatus},
 };
 
 /// Description of a plan, without attribute values.
@@ -46,6 +46,9 @@ pub struct PlanStatus {
     /// Changes made outside Ashlar that the plan acts on. Absent if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub drift: Option<DriftStatus>,
+    /// Changes that return after every apply. `warnings` names them. Absent if there are none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recurring: Option<RecurringStatus>,
     /// First 50 resource changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]

@@ -14,6 +14,7 @@ use ashlar_plan::{
     Mode, Plan, Schemas,
     graph::{GraphInputs, Node, build_untargeted},
 };
+use ashlar_state::State;
 
 /// The nodes that must be evaluated to compute the arguments of some providers.
 #[derive(Default)]
@@ -27,9 +28,20 @@ pub(crate) struct ProviderInputs {
 impl ProviderInputs {
     /// The `roots` and everything that their values depend on.
     pub(crate) fn new(tree: &Tree, schemas: &Schemas, plan: &Plan, roots: Vec<Node>) -> Self {
+        Self::with_state(tree, schemas, plan, &plan.prior_state, roots)
+    }
+
+    /// Like [`Self::new`], if a root may be a provider that only the objects in `state` use.
+    pub(crate) fn with_state(
+        tree: &Tree,
+        schemas: &Schemas,
+        plan: &Plan,
+        state: &State,
+        roots: Vec<Node>,
+    ) -> Self {
         let whole = build_untargeted(&GraphInputs {
             tree,
-            state: &plan.prior_state,
+            state,
             schemas,
             invoke: &plan.options.invoke,
             refused: &BTreeMap::new(),

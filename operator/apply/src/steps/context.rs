@@ -9,9 +9,10 @@ use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
 use ashlar_funcs::Budget;
 use ashlar_plan::{
-    Action, Check, CheckStatus, DependencyOrder, Engine, Expansion, FinalValues, Hooks, Mode, Plan, Values,
+    Action, Check, CheckStatus, DependencyOrder, Engine, Expansion, FinalValues, Hooks, MissingObject, Mode,
+    Plan, Values,
     graph::{GraphInputs, build, build_untargeted},
-    unknown_as_null,
+    missing_objects, unknown_as_null,
 };
 use ashlar_port::{Provisioners, StopFlag};
 use ashlar_state::{OutputState, State};
@@ -54,6 +55,10 @@ pub(crate) struct ApplyContext<'a> {
     pub(super) expansions: Mutex<HashMap<AbsResource, Arc<Expansion>>>,
     /// Whether the initial state differs from the stored one, for example after a refresh, move or import.
     pub(crate) needs_initial_save: bool,
+    /// See [`Hooks::remembers_failures`].
+    pub(super) remembers_failures: bool,
+    /// The missing objects whose records were kept in the state.
+    missing: Vec<MissingObject>,
     budget: Option<Arc<Budget>>,
 }
 
@@ -81,7 +86,13 @@ impl<'a> ApplyContext<'a> {
         )
         .with_hooks(hooks);
 
-        let state = initial_state(plan, tree);
+        let remembers_failures = hooks.remembers_failures();
+        let missing = if remembers_failures {
+            missing_objects(plan, tree)
+        } else {
+            Vec::new()
+        };
+        let state = with_records(initial_state(plan, tree), &missing);
         let needs_initial_save = !ashlar_state::same_content(&state, &plan.previous_state);
         let dirty = needs_initial_save || plan.has_changes() || state.serial == 0;
 
@@ -115,6 +126,8 @@ impl<'a> ApplyContext<'a> {
             changes,
             expansions: Mutex::default(),
             needs_initial_save,
+            remembers_failures,
+            missing,
             budget: inputs.caps.budget(),
         }
     }
@@ -140,6 +153,22 @@ impl<'a> ApplyContext<'a> {
         }
         self.has_abandoned_change.store(true, Ordering::Relaxed);
         Err(Diags::new())
+    }
+
+    /// Removes the records of the missing objects that no new object has replaced. Call this only if the apply has
+    /// succeeded: any failure may come from an outage that also made the objects look missing.
+    pub(crate) fn forget_missing_objects(&self) {
+        let deferred = self.plan.deferred.iter();
+        let deferred: HashSet<_> = deferred.map(|deferred| &deferred.change.address).collect();
+
+        for missing in &self.missing {
+            let stored = self.state_writer.object(&missing.address, missing.deposed);
+            let is_replaced = stored.is_none_or(|stored| !Arc::ptr_eq(&stored, &missing.object));
+            if !is_replaced && !deferred.contains(&missing.address) {
+                self.state_writer
+                    .update(|state| state.set(&missing.address, missing.deposed, &missing.provider, None));
+            }
+        }
     }
 
     pub(crate) fn record_check(&self, address: &ResourceInstance, check: Check) {
@@ -219,6 +248,15 @@ fn initial_state(plan: &Plan, tree: &Tree) -> State {
             }
             _ => {}
         }
+    }
+    state
+}
+
+/// Adds the records of missing objects to a state.
+pub(crate) fn with_records(mut state: State, missing: &[MissingObject]) -> State {
+    for missing in missing {
+        let object = Some(missing.object.clone());
+        state.set(&missing.address, missing.deposed, &missing.provider, object);
     }
     state
 }

@@ -76,7 +76,7 @@ impl ApplyContext<'_> {
             meta: meta.as_ref(),
         };
         let display_id = display_id(&schema.block, &decoded.value);
-        let call = self.call_apply(&*provider, change, Activity::Delete, display_id, request);
+        let call = self.call_apply(&*provider, change, Activity::Delete, display_id, request, None);
         let (response, progress) = call.await?;
 
         let outcome_known = is_outcome_known(&response.diags);

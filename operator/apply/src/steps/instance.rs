@@ -10,6 +10,7 @@ use ashlar_plan::{Change, Expansion, ModuleValues, ProgressReporter, expand_reso
 use ashlar_port::{
     Activity, AppliedObject, ApplyRequest, DisplayId, Intent, Provider, ProviderResponse, Subject,
 };
+use ashlar_state::UnconfirmedUpdate;
 
 use super::context::ApplyContext;
 
@@ -87,7 +88,7 @@ impl<'a> ApplyContext<'a> {
     /// provisioners may follow.
     ///
     /// Before the call, an *intent* is written to the journal, so that a crash leaves a record that the object may have
-    /// changed. A provider that has no external effects needs no intent.
+    /// changed. A provider that has no external effects needs no intent. The same write stores `attempt` with the object.
     pub(super) async fn call_apply(
         &self,
         provider: &dyn Provider,
@@ -95,6 +96,7 @@ impl<'a> ApplyContext<'a> {
         activity: Activity,
         display_id: Option<DisplayId>,
         request: ApplyRequest<'_>,
+        attempt: Option<&UnconfirmedUpdate>,
     ) -> Result<(ProviderResponse<AppliedObject>, ProgressReporter<'_>), Diags> {
         let _permit = self.engine.permit().await;
         self.check_may_start()?;
@@ -105,6 +107,11 @@ impl<'a> ApplyContext<'a> {
         } else {
             None
         };
+        if let Some(attempt) = attempt {
+            let object = attempt.attach_to(&attempt.before)?;
+            self.state_writer
+                .record_before_call(&change.address, &change.provider, object.into())?;
+        }
         if provider.has_effects() {
             let action = match activity {
                 Activity::Create => "create",

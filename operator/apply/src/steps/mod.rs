@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `context` | The [`ApplyContext`] that all steps share |
 //! | `write`, `response` | Creates or updates an object, and validates and records the provider's response |
+//! | `attempt` | Describes an update, in case it does not succeed |
 //! | `delete` | Destroys or forgets an object |
 //! | `instance` | The lookups and the provider call that writes and deletes share |
 //! | `provision` | Runs provisioners |
@@ -12,6 +13,7 @@
 //! | `output` | Evaluates and stores outputs |
 //! | `invoke`, `caller` | Invokes an action, and reads or taints the object that calls it |
 
+mod attempt;
 mod caller;
 mod conditions;
 mod context;
@@ -31,7 +33,7 @@ use ashlar_diag::Diags;
 use ashlar_plan::{Engine, Op, StepId, actions, module_nodes};
 
 use self::context::corrupt_plan_error;
-pub(crate) use self::context::{ApplyContext, StepResult};
+pub(crate) use self::context::{ApplyContext, StepResult, with_records};
 
 impl ApplyContext<'_> {
     /// Executes one step of the plan.

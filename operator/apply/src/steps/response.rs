@@ -13,7 +13,7 @@ use ashlar_plan::{
     unknown_as_null,
 };
 use ashlar_port::{AppliedObject, Provider, ProviderResponse, is_outcome_known};
-use ashlar_state::Status;
+use ashlar_state::{Status, UnconfirmedUpdate};
 use ashlar_value::{Mark, Path, Value, schema::Block};
 
 use super::context::ApplyContext;
@@ -32,11 +32,13 @@ pub(super) struct PreparedWrite<'w, 'a> {
 }
 
 impl ApplyContext<'_> {
-    /// Validates the response to a create or update, and records the object even if the change failed.
+    /// Validates the response to a create or update, and records the object even if the change failed. If the provider
+    /// reports an error, the object retains `attempt`.
     pub(super) async fn record_response(
         &self,
         write: &PreparedWrite<'_, '_>,
         response: ProviderResponse<AppliedObject>,
+        attempt: Option<&UnconfirmedUpdate>,
         diags: &mut Diags,
     ) -> Result<DecodedObject, Diags> {
         let PreparedWrite {
@@ -108,7 +110,10 @@ impl ApplyContext<'_> {
         if has_provisioners {
             stored.status = Status::Tainted;
         }
-        let object = to_object(&stored, instance.schema)?;
+        let mut object = to_object(&stored, instance.schema)?;
+        if let (Some(attempt), CallStatus::Failed) = (attempt, call) {
+            object = attempt.attach_to(&object)?.into();
+        }
         self.state_writer
             .record_outcome(&change.address, None, &change.provider, Some(object), effects)
             .await?;

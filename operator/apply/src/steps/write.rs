@@ -120,10 +120,15 @@ impl ApplyContext<'_> {
                     display_id(&instance.schema.block, &change.before),
                 )
             };
-            let (response, reporter) = self.call_apply(provider, change, activity, id, request).await?;
+            let attempt = self.attempt(&write)?;
+            let call = self.call_apply(provider, change, activity, id, request, attempt.as_ref());
+            let (response, reporter) = call.await?;
             progress = Some(reporter);
 
-            match self.record_response(&write, response, &mut diags).await {
+            match self
+                .record_response(&write, response, attempt.as_ref(), &mut diags)
+                .await
+            {
                 Ok(decoded) => decoded,
                 Err(errors) => {
                     diags.extend(errors);

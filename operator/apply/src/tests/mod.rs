@@ -2,8 +2,10 @@
 
 mod actions;
 mod ephemeral;
+mod failures;
 pub(crate) mod fake;
 mod minimal_refresh;
+mod stack;
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -41,7 +41,7 @@ pub(super) enum Command {
     },
     /// Mark a resource instance for replacement by the next plan.
     Taint(Instance),
-    /// Remove the mark that would replace a resource instance.
+    /// Remove the mark that would replace a resource instance, or accept its failed update as done.
     Untaint(Instance),
     /// Record the outcome of an uncertain change, after you have checked it.
     #[command(group = clap::ArgGroup::new("outcome").args(["import", "absent"]).required(true))]

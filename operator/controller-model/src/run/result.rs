@@ -130,6 +130,12 @@ pub struct PlanContents {
     /// The deletions that may result from a file that the operator lost or could not keep.
     #[serde(default)]
     pub lost_files: ChangeSet,
+    /// The deletions of existing objects that are planned only because another object is missing.
+    #[serde(default, skip_serializing_if = "ChangeSet::is_empty")]
+    pub following_missing: ChangeSet,
+    /// The changes of a retry or a drift correction that write a generated value to only some of its users.
+    #[serde(default, skip_serializing_if = "ChangeSet::is_empty")]
+    pub splitting_values: ChangeSet,
     /// Whether the module's backend holds a state that another tool wrote. `None` if the plan did not determine that.
     #[serde(default)]
     pub is_backend_changed: Option<bool>,

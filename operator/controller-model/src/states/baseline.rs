@@ -5,6 +5,7 @@
 //!
 //! - Does a change revert drift that an earlier apply saved to the state? See `drift`.
 //! - Is an object gone, or does its provider now use another account? See `providers`.
+//! - Was a change already applied with the same inputs? See `recent_changes`.
 //! - Which outputs are *withheld*, because they contain a secret without being sensitive? See `withheld`.
 //! - Has the configuration gained a setting such as `prevent_destroy` or `destroy = false` since the last apply? A
 //!   destroy that uses the earlier configuration would ignore that setting, so it must stop. See `protected` and
@@ -16,7 +17,7 @@ use ashlar_api::PlanSettings;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::states::withheld::Withheld;
+use crate::states::{recent_changes::RecentChanges, withheld::Withheld};
 
 /// The size limit of [`Baseline::drift`], which shares an annotation with the rest of the state record.
 const MAX_DRIFT_BYTES: usize = 64 << 10;
@@ -89,6 +90,9 @@ pub struct Baseline {
     /// The outputs that a restore withheld as a precaution, because it had no configuration to analyze.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub suspected: BTreeSet<String>,
+    /// `None` if an earlier release stored the baseline.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recent_changes: Option<RecentChanges>,
 }
 
 /// A hash of the settings that keep a plan from reading or changing some objects: its targets, its exclusions and
@@ -154,6 +158,14 @@ impl Baseline {
         self.once_withheld.extend(ended.take(capacity));
 
         self.suspected.retain(|name| self.withheld.contains_key(name));
+    }
+
+    /// Whether the object at `address` was missing when the last apply began. If the state still has an object there, it
+    /// is the record that was kept in case its creation failed.
+    pub fn was_missing(&self, address: &str) -> bool {
+        self.drift
+            .get(address)
+            .is_some_and(|paths| paths.contains_key(""))
     }
 
     /// Drops the drift that exceeds the size limit, and returns its first address.

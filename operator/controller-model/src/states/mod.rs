@@ -6,6 +6,7 @@
 //! | [`state_conflict`] | Detects a state that is missing, replaced or rolled back |
 //! | [`state_record`] | The operator's own data that is stored with a state |
 //! | [`baseline`] | The part of that record with which a plan explains its changes |
+//! | [`recent_changes`] | The part of the baseline that shows which changes always return |
 //! | [`origin`] | Recognizes a Workspace under another name or UID |
 //! | [`withheld`] | The outputs that contain a secret without being sensitive |
 //! | [`sharing`] | Which Workspaces may read a state's outputs, and what they receive |
@@ -15,6 +16,7 @@
 pub mod baseline;
 pub mod kept_files;
 pub mod origin;
+pub mod recent_changes;
 pub mod replica;
 pub mod sharing;
 pub mod state;

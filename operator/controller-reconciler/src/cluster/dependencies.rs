@@ -5,9 +5,10 @@
 //! A *peer* is a direct or indirect dependency with the same source. One commit can change both Workspaces, so the dependent
 //! waits until its peers are ready at its own revision.
 //!
-//! `sources` compares the sources of two Workspaces. `dependents` searches in the other direction, for a destroy.
+//! `readiness` judges one dependency, and `sources` compares the sources of two Workspaces. `dependents` searches in the other direction, for a destroy.
 
 pub mod dependents;
+mod readiness;
 mod sources;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -21,7 +22,10 @@ use ashlar_controller_model::{
 };
 use kube::{Api, Client, ResourceExt};
 
-use self::sources::SourceRelation;
+use self::{
+    readiness::{not_ready_reason, used_outputs},
+    sources::SourceRelation,
+};
 use super::{inputs::output_states::OutputStates, watches::index::ObjectKey};
 
 /// The search of indirect dependencies reads at most this many Workspaces.
@@ -73,7 +77,7 @@ pub(crate) struct Peer {
 
 impl Peer {
     fn of(key: &WorkspaceKey, workspace: &Workspace) -> Self {
-        let mut not_ready_reason = not_ready_reason(workspace);
+        let mut not_ready_reason = not_ready_reason(workspace, &[]);
         if not_ready_reason.is_none() && !is_planned(workspace) {
             not_ready_reason = Some("has not planned its revision yet".to_owned());
         }
@@ -172,7 +176,7 @@ pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Resul
                 "does not exist, or does not list namespace {} in spec.outputs.shareWith",
                 own.namespace
             )),
-            Some(dependency) => not_ready_reason(dependency),
+            Some(dependency) => not_ready_reason(dependency, &used_outputs(workspace, &key)),
         };
         if let Some(problem) = problem {
             waits.push(format!("Waiting for Workspace {key}, which {problem}."));
@@ -281,28 +285,6 @@ fn awaits_handover(workspace: &Workspace) -> bool {
         && conditions.any(|condition| {
             condition.type_ == "Ready" && condition.reason == Reason::AwaitingHandover.as_str()
         })
-}
-
-/// Describes a Workspace that is not ready. The text omits the condition's message, so that it rarely changes.
-fn not_ready_reason(workspace: &Workspace) -> Option<String> {
-    if workspace.metadata.deletion_timestamp.is_some() {
-        return Some("is being deleted".to_owned());
-    }
-
-    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    let Some(ready) = conditions.find(|condition| condition.type_ == "Ready") else {
-        return Some("is not ready".to_owned());
-    };
-
-    if ready.reason == Reason::Destroyed.as_str() {
-        Some("has been destroyed".to_owned())
-    } else if ready.status != "True" {
-        Some(format!("is not ready ({:.64})", ready.reason))
-    } else if ready.observed_generation != workspace.metadata.generation {
-        Some("is not ready".to_owned())
-    } else {
-        None
-    }
 }
 
 /// Searches the dependencies of `own` breadth first, and returns a shortest cycle back to `own`. Calls `visit` for each

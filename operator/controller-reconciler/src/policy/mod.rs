@@ -148,8 +148,8 @@ pub(crate) struct PolicySubject<'a> {
     pub(crate) plan: Option<PendingPlan<'a>>,
     pub(crate) results: ReportedResults<'a>,
     pub(crate) authorship: &'a Authorship,
-    /// When a user last rejected one of the plan's changes, in this plan or in an earlier one.
-    pub(crate) rejected_at: Option<Timestamp>,
+    /// Since when one of the plan's changes needs a new approval, for example because a user rejected it.
+    pub(crate) held_since: Option<Timestamp>,
     pub(crate) merged: &'a MergedRequests,
     /// The digests of the interrupted plans whose approvals cover the pending one.
     pub(crate) continues: &'a [String],
@@ -271,8 +271,8 @@ fn reviews_of(subject: PolicySubject<'_>, plan: PendingPlan<'_>, mut reviews: Ve
     });
 
     disqualify_for_other_inputs(&mut reviews, plan);
-    if let Some(rejected_at) = subject.rejected_at {
-        disqualify_before_rejection(&mut reviews, rejected_at);
+    if let Some(held_since) = subject.held_since {
+        disqualify_before_hold(&mut reviews, held_since);
     }
     reviews
 }
@@ -294,18 +294,21 @@ fn disqualify_for_other_inputs(reviews: &mut [Review], plan: PendingPlan<'_>) {
     }
 }
 
-/// After a rejection of one of the plan's changes, no review counts until a user approves again.
-fn disqualify_before_rejection(reviews: &mut [Review], rejected_at: Timestamp) {
+/// After a hold on one of the plan's changes has begun, no review counts until a user approves again.
+fn disqualify_before_hold(reviews: &mut [Review], held_since: Timestamp) {
     let is_approved_again = reviews.iter().any(|review| {
         let approves = review.spec.decision == ApprovalDecision::Approve && review.unverified.is_none();
-        approves && review.created >= rejected_at
+        approves && review.created >= held_since
     });
     if is_approved_again {
         return;
     }
 
     for review in reviews {
-        disqualify(review, "a change was rejected after it was given; approve again");
+        disqualify(
+            review,
+            "a change was rejected or held after it was given; approve again",
+        );
     }
 }
 

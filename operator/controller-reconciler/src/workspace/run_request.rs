@@ -104,6 +104,7 @@ impl Requester<'_> {
             inputs_digest: source.inputs_digest,
             rules: rules.without_containers(),
             defer_lock: false,
+            is_unedited: false,
             recheck: None,
             unbound_digest: None,
             known_digests: Default::default(),

@@ -112,17 +112,16 @@ impl LockedState {
 
     /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
     ///
-    /// `change` identifies what is applied. It is the same for all retries of an apply, so that the history recognizes
-    /// them, and is `None` for a state edit.
+    /// The history recognizes the repetitions of an apply by their `attempt`, which is `None` for a state edit.
     pub(super) async fn begin(
         &self,
         session: &RunSession,
         digest: &str,
-        change: Option<String>,
+        attempt: Option<Attempt>,
         record: &StateRecord,
     ) -> Result<(), Diags> {
         // Continue if archiving fails: a full quota must not block an apply that could free it.
-        if let Err(diags) = self.archive(session, change).await {
+        if let Err(diags) = self.archive(session, attempt).await {
             let error = format_errors(&diags);
             tracing::warn!(error, "failed to archive the state");
             session.handle.log(&format!("Warning: {error}"));
@@ -131,10 +130,10 @@ impl LockedState {
         self.store.begin(digest).await
     }
 
-    async fn archive(&self, session: &RunSession, change: Option<String>) -> Result<(), Diags> {
+    async fn archive(&self, session: &RunSession, attempt: Option<Attempt>) -> Result<(), Diags> {
         let state = &self.stored.state;
         let limit = session.settings.retained_states;
-        let Some(mut attempt) = change.map(Attempt::new) else {
+        let Some(mut attempt) = attempt else {
             return self.store.archive(state, limit).await;
         };
         // If the last apply that began is not the last one that succeeded, it has failed.

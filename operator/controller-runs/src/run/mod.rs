@@ -22,7 +22,7 @@
 //! | The context of a run | `context` |
 //! | Variables, credentials and files | `inputs` |
 //! | What a plan passes on | `stored` |
-//! | Safeguards of an apply | `lock`, `preflight`, `output_guard` |
+//! | Safeguards of an apply | `lock`, `output_guard` |
 //! | States outside the Secret | `elsewhere`, `backend`, `transfer` |
 //! | Scheduling | `queue`, `precedence` |
 //! | Reuse of provider processes | `reuse` |
@@ -56,7 +56,6 @@ mod output_guard;
 mod outputs;
 pub mod plan;
 pub(crate) mod precedence;
-mod preflight;
 pub mod queue;
 pub mod reuse;
 mod state_ops;

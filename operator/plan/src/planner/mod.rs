@@ -8,6 +8,7 @@
 //! |---|---|
 //! | `inputs` | The inputs and the result of planning |
 //! | `imports`, `generate` | `import` blocks, and the configuration that is generated for them |
+//! | `missing` | The stored objects that a plan did not find |
 //! | `removed` | `removed` blocks |
 //! | `checks`, `diagnostics` | Completes the check results, and sorts and deduplicates the diagnostics |
 //! | `evaluate_state` | Evaluates a configuration against the state, for the console |
@@ -27,6 +28,7 @@ pub(crate) mod generate;
 mod imports;
 pub(crate) mod inputs;
 mod minimal;
+pub(crate) mod missing;
 mod moves;
 pub(crate) mod pipeline;
 mod removed;

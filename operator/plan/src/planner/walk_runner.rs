@@ -292,6 +292,7 @@ impl<'w> WalkRunner<'w> {
         if let Ok(results) = &result {
             self.hooks.walk_finished(&FinishedWalk {
                 tree: engine.tree,
+                schemas: engine.schemas,
                 values: &engine.values,
                 changes: &results.changes,
                 outputs: &results.outputs,

@@ -7,7 +7,7 @@ use ashlar_config::Tree;
 use ashlar_value::{Data, Path, Value};
 
 use super::values::Values;
-use crate::model::{Change, Check, Invocation, OutputChange};
+use crate::model::{Change, Check, Invocation, OutputChange, Schemas};
 
 /// Adjusts and observes a plan or an apply. By default, it has no effect.
 pub trait Hooks: Sync {
@@ -50,6 +50,24 @@ pub trait Hooks: Sync {
         false
     }
 
+    /// Whether the state remembers what a failed apply leaves in doubt, so that a later plan can repeat it. Terraform
+    /// leaves that to a person. A plan and its apply must get the same answer. If it is true:
+    ///
+    /// - An update that does not succeed is stored as an [`UnconfirmedUpdate`](ashlar_state::UnconfirmedUpdate). A plan
+    ///   always reads such an object, and plans the changes again unless the provider confirms them.
+    /// - A [missing object](crate::missing_objects) stays in the state until a creation returns its successor, or the
+    ///   whole apply has succeeded.
+    fn remembers_failures(&self) -> bool {
+        false
+    }
+
+    /// Receives the result of an ephemeral resource, with its marks.
+    fn ephemeral_opened(&self, _address: &ResourceInstance, _result: &Value) {}
+
+    /// Receives the evaluated arguments of a managed instance if any of them is ephemeral, even if the instance does not
+    /// change.
+    fn ephemeral_used(&self, _address: &ResourceInstance, _arguments: &Value) {}
+
     /// Receives the evaluated arguments of a provider configuration, with their marks.
     fn provider_evaluated(&self, _config: &ProviderConfig, _arguments: &Value) {}
 
@@ -75,6 +93,8 @@ pub trait Hooks: Sync {
 pub struct FinishedWalk<'w, 'a> {
     /// The configuration.
     pub tree: &'w Tree,
+    /// The schemas of the providers.
+    pub schemas: &'w Schemas,
     /// The evaluated values.
     pub values: &'w Values<'a>,
     /// The changes in any order, including no-ops and deferred changes.

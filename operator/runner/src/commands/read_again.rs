@@ -3,16 +3,19 @@
 //!
 //! The operator does this after a plan, to find values that differ at every read, such as a token from a data source.
 //! An approval cannot be bound to such a value. The setup is that of an apply, but no resource is planned or changed.
+//!
+//! With the same setup, the operator reads the missing objects of a plan again before it applies that plan.
 
 use std::{collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
 
-use ashlar_addr::ConfigResource;
+use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_apply::Reading;
 use ashlar_config::{Input, VersionCheck};
 use ashlar_diag::{Diags, Sources};
 use ashlar_plan::{Engine, Plan, Values};
 use ashlar_port::NoProgress;
 use ashlar_provider::Redactor;
+use ashlar_state::State;
 
 use super::apply::load_planned;
 use crate::{
@@ -39,11 +42,11 @@ pub struct ReadAgainRequest<'a> {
     pub held: Vec<PathBuf>,
 }
 
-/// The result of [`read_again`].
+/// The result of [`read_again`] or [`find_missing_objects`].
 #[non_exhaustive]
-pub struct ReadAgainOutcome {
+pub struct ReadAgainOutcome<T = Reading> {
     /// The result of the reads, or `None` after an error.
-    pub reading: Option<Reading>,
+    pub reading: Option<T>,
     /// The source files that the diagnostics refer to.
     pub sources: Sources,
     /// Errors and warnings.
@@ -59,6 +62,32 @@ pub async fn read_again(
     request: ReadAgainRequest<'_>,
     extensions: Extensions<'_>,
 ) -> ReadAgainOutcome {
+    let data_sources = request.data_sources;
+    let read = async |engine: &Engine<'_>| ashlar_apply::read_again(engine, plan, data_sources).await;
+    with_engine(settings, plan, &plan.prior_state, request, extensions, read).await
+}
+
+/// Reads the objects that a plan did not find, and returns the instances of those that exist now. It changes nothing, and
+/// ignores [`ReadAgainRequest::data_sources`].
+pub async fn find_missing_objects(
+    settings: &Settings,
+    plan: &Plan,
+    request: ReadAgainRequest<'_>,
+    extensions: Extensions<'_>,
+) -> ReadAgainOutcome<Vec<ResourceInstance>> {
+    let read = async |engine: &Engine<'_>| ashlar_apply::find_missing_objects(engine, plan).await;
+    with_engine(settings, plan, &plan.previous_state, request, extensions, read).await
+}
+
+/// Calls `read` with an engine that has the plan's configuration, and the providers of the objects in `state`.
+async fn with_engine<T>(
+    settings: &Settings,
+    plan: &Plan,
+    state: &State,
+    request: ReadAgainRequest<'_>,
+    extensions: Extensions<'_>,
+    read: impl AsyncFnOnce(&Engine<'_>) -> Result<T, Diags>,
+) -> ReadAgainOutcome<T> {
     let mut sources = Sources::new();
     let mode = RunMode::new(request.confines.clone(), request.held.clone());
     let mut context = RunContext::new(settings, &request.folder, mode, &mut sources);
@@ -66,7 +95,7 @@ pub async fn read_again(
     context.extensions = extensions.with_version_check(VersionCheck::Warn);
     context.files.plan_timestamp.clone_from(&plan.timestamp);
 
-    let reading = run(&mut context, plan, &request).await;
+    let reading = run(&mut context, plan, state, &request, read).await;
     let redact = context.redactor();
     let diags = context.finish();
     ReadAgainOutcome {
@@ -77,18 +106,24 @@ pub async fn read_again(
     }
 }
 
-async fn run(context: &mut RunContext<'_>, plan: &Plan, request: &ReadAgainRequest<'_>) -> Option<Reading> {
+async fn run<T>(
+    context: &mut RunContext<'_>,
+    plan: &Plan,
+    state: &State,
+    request: &ReadAgainRequest<'_>,
+    read: impl AsyncFnOnce(&Engine<'_>) -> Result<T, Diags>,
+) -> Option<T> {
     let (tree, variables) = load_planned(context, plan, &request.inputs)?;
 
     // An invalid lock file is ignored. It only selects the registry, and the plan's digests verify the executables.
     let locks = context.read_lock_file().unwrap_or_default();
     let selected = select_planned(context.settings, plan, &locks).await;
     let selected = context.diags.take(selected)?;
-    context.register_secrets(&variables, &plan.prior_state);
+    context.register_secrets(&variables, state);
     let providers = context.open_providers(selected, &tree, plan.functions.clone());
 
-    let read = async {
-        let schemas = load_schemas(&providers.plugins, &tree, &plan.prior_state, Some(plan)).await?;
+    let work = async {
+        let schemas = load_schemas(&providers.plugins, &tree, state, Some(plan)).await?;
         let options = &plan.options;
         let hooks = context.hooks();
         let values = Values::new(
@@ -108,9 +143,9 @@ async fn run(context: &mut RunContext<'_>, plan: &Plan, request: &ReadAgainReque
             &NoProgress,
             options,
         );
-        ashlar_apply::read_again(&engine.with_hooks(&hooks), plan, request.data_sources).await
+        read(&engine.with_hooks(&hooks)).await
     };
-    let reading = Box::pin(read).await;
+    let reading = Box::pin(work).await;
 
     providers.close().await;
     context.diags.take(reading)

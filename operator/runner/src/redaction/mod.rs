@@ -95,6 +95,18 @@ impl Hooks for RedactingHooks<'_> {
         self.inner.destroy_ignores_imports()
     }
 
+    fn remembers_failures(&self) -> bool {
+        self.inner.remembers_failures()
+    }
+
+    fn ephemeral_opened(&self, address: &ResourceInstance, result: &Value) {
+        self.inner.ephemeral_opened(address, result);
+    }
+
+    fn ephemeral_used(&self, address: &ResourceInstance, arguments: &Value) {
+        self.inner.ephemeral_used(address, arguments);
+    }
+
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.inner.provider_evaluated(config, arguments);
 

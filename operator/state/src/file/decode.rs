@@ -13,7 +13,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use super::address_cache::{AddressCache, DependencyError};
 use super::error::{INVALID_FORMAT, truncate};
 use super::wire::{self, Instance, Raw, Step};
-use crate::{Identity, Object, ResourceState, State, Status, layout};
+use crate::{Identity, Object, ResourceState, State, Status, layout, private};
 
 const INVALID_INSTANCE: &str = "Invalid resource instance metadata in state";
 
@@ -186,7 +186,10 @@ fn read_instance<'a>(
 
     let status = reader.status()?;
     let deposed = reader.deposed()?;
-    let private = reader.private()?;
+    let mut private = reader.private()?;
+    if let Some(record) = &entry.ashlar_unconfirmed_update {
+        private = private::join(&reader.compact(Some(record))?, &private);
+    }
     let sensitive = reader.sensitive_paths()?;
     let dependencies = reader.dependencies(cache)?;
     let identity = reader.identity()?;
@@ -205,6 +208,14 @@ fn read_instance<'a>(
         identity,
     };
     Ok((key, deposed, object))
+}
+
+/// Decodes one version in the record of an unconfirmed update.
+pub(super) fn read_version(entry: &Instance<'_>) -> Option<Object> {
+    // The address appears only in errors, which are discarded.
+    let address: ResourceInstance = "unconfirmed.update".parse().ok()?;
+    let (_, _, object) = read_instance(&address.resource, entry, &mut AddressCache::default()).ok()?;
+    Some(object)
 }
 
 /// Decodes the fields of one instance, and names the instance in its errors.

@@ -9,7 +9,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 
 use super::error::encoding_error;
 use super::wire::{self, Dependencies, Instance, Raw, Step};
-use crate::{Object, ResourceState, Status};
+use crate::{Object, ResourceState, Status, private};
 
 /// Converts a resource to its state file representation.
 pub(crate) fn to_wire<'a>(
@@ -53,7 +53,7 @@ fn resource_to_wire<'a>(
 }
 
 /// Converts one object. Returns `None` if the file cannot represent it.
-fn instance_to_wire<'a>(
+pub(super) fn instance_to_wire<'a>(
     key: &InstanceKey,
     deposed: Option<DeposedKey>,
     provider: Option<&ProviderConfig>,
@@ -82,6 +82,8 @@ fn instance_to_wire<'a>(
         _ => None,
     };
 
+    let (unconfirmed, private) = private::split(&object.private);
+
     Some(Instance {
         index_key: index_key.map(Raw::owned).transpose().ok()?,
         status: (object.status == Status::Tainted).then_some("tainted".into()),
@@ -93,10 +95,11 @@ fn instance_to_wire<'a>(
         sensitive_attributes: Some(sensitive),
         identity_schema_version: u64::try_from(identity_version).ok()?,
         identity,
-        private: (!object.private.is_empty()).then(|| STANDARD.encode(&object.private).into()),
+        private: (!private.is_empty()).then(|| STANDARD.encode(private).into()),
         dependencies: (!object.dependencies.is_empty()).then_some(Dependencies::Parsed(&object.dependencies)),
         create_before_destroy: object.create_before_destroy,
         skip_destroy: object.skip_destroy,
+        ashlar_unconfirmed_update: unconfirmed.map(Raw::borrowed).transpose().ok()?,
     })
 }
 

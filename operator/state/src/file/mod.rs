@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `wire` | The serde types that define the file's fields |
 //! | `decode`, `encode` | Converts one resource from and to those types |
+//! | `unconfirmed` | The one field that Ashlar adds to the format |
 //! | `resource_list` | Streams the list of resources |
 //! | `address_cache` | Shares the addresses that a file repeats |
 //! | `legacy` | Upgrades formats 1 to 3 |
@@ -20,6 +21,7 @@ mod error;
 mod legacy;
 pub(crate) mod portable;
 mod resource_list;
+pub(crate) mod unconfirmed;
 mod wire;
 
 use std::{borrow::Cow, collections::BTreeMap, sync::Arc};

@@ -162,6 +162,9 @@ pub(crate) struct Instance<'a> {
     /// Written by OpenTofu.
     #[serde(default, skip_serializing_if = "is_false", deserialize_with = "nullable")]
     pub(crate) skip_destroy: bool,
+    /// Written by the operator; see `unconfirmed`.
+    #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
+    pub(crate) ashlar_unconfirmed_update: Option<Raw<'a>>,
 }
 
 /// A list of resource addresses. A list that is read from a file stays unparsed at first, so that a list that many

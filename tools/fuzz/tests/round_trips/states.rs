@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ashlar_addr::{DeposedKey, InstanceKey};
-use ashlar_state::{Identity, Object, OutputState, State, Status};
+use ashlar_state::{Identity, Object, OutputState, State, Status, UnconfirmedUpdate};
 use ashlar_value::{Value, json};
 use serde_json::{Value as Json, json};
 
@@ -20,9 +20,25 @@ fn attributes(random: &mut Random) -> Arc<[u8]> {
     json::encode(&object, &object.ty()).unwrap().into()
 }
 
+/// Some objects have the record of an unconfirmed update.
 fn object(random: &mut Random) -> Arc<Object> {
+    let object = plain_object(random);
+    if object.is_flat || random.below(4) > 0 {
+        return Arc::new(object);
+    }
+
+    let mut version = || Object {
+        attributes: attributes(random),
+        private: random.bytes(),
+        ..object.clone()
+    };
+    let update = UnconfirmedUpdate::new(version(), version());
+    Arc::new(update.attach_to(&object).unwrap())
+}
+
+fn plain_object(random: &mut Random) -> Object {
     let is_flat = random.below(8) == 0;
-    Arc::new(Object {
+    Object {
         schema_version: random.natural(),
         attributes: if is_flat {
             Arc::from(*br#"{"id":"a","tags.%":"0"}"#)
@@ -40,7 +56,7 @@ fn object(random: &mut Random) -> Arc<Object> {
             version: random.natural(),
             json: attributes(random),
         }),
-    })
+    }
 }
 
 fn check_result(random: &mut Random) -> Json {

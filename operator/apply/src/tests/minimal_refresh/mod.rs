@@ -2,43 +2,18 @@
 
 mod cases;
 mod generated;
-mod provider;
+mod remote;
 
 use std::collections::BTreeSet;
 
-use ashlar_config::{ModuleRequest, ModuleResolver, ResolvedModule};
 use ashlar_plan::{
-    Hooks, RefreshReport, RefreshScope,
+    Hooks, NoHooks, RefreshReport, RefreshScope,
     digest::{Seed, digest},
-    fetch_schemas, plan_with_hooks,
 };
-use futures::executor::block_on;
 use parking_lot::Mutex;
 
-use self::provider::FakeProvider;
+use self::remote::Remote;
 use super::*;
-
-const CHILD: &str = r#"
-variable "name" {}
-variable "input" { default = null }
-resource "f_box" "inner" {
-  name  = var.name
-  input = var.input
-}
-output "constant" { value = 1 }
-output "name" { value = f_box.inner.name }
-"#;
-
-struct ChildResolver;
-
-impl ModuleResolver for ChildResolver {
-    fn find(&mut self, _: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
-        Ok(ResolvedModule {
-            files: vec![("m/main.tf".into(), CHILD.into())],
-            folder: "m".into(),
-        })
-    }
-}
 
 struct ScopeHooks(RefreshScope, Mutex<RefreshReport>);
 
@@ -52,12 +27,7 @@ impl Hooks for ScopeHooks {
     }
 }
 
-#[derive(Default)]
-struct Stack {
-    provider: FakeProvider,
-    state: State,
-    options: Options,
-}
+type Stack = stack::Stack<Remote>;
 
 struct Planned {
     plan: Plan,
@@ -78,48 +48,11 @@ impl Planned {
 }
 
 impl Stack {
-    /// A semicolon in `text` stands for a line break.
-    fn load(&self, text: &str) -> (Tree, Schemas) {
-        let files = vec![("main.tf".into(), text.replace(';', "\n").into())];
-        let (tree, errors) = ashlar_config::load(
-            files,
-            Dialect::Terraform,
-            &BTreeMap::new(),
-            &mut ChildResolver,
-            &mut Sources::new(),
-        );
-        assert!(!errors.has_errors(), "{errors}\n{text}");
-        let schemas = block_on(fetch_schemas(&tree, &self.state, &self.provider)).unwrap();
-        (tree, schemas)
-    }
-
     fn plan(&self, text: &str, scope: RefreshScope) -> Planned {
-        let (tree, schemas) = self.load(text);
-        let inputs = ashlar_plan::Inputs {
-            query: false,
-            tree: &tree,
-            files: Vec::new(),
-            packages: BTreeMap::new(),
-            variables: BTreeMap::new(),
-            given_again: BTreeSet::new(),
-            state: self.state.clone(),
-            options: self.options.clone(),
-            schemas: &schemas,
-            providers: &self.provider,
-            pins: Vec::new(),
-            caps: &EmptyContext,
-            outside: &FakeStore::default(),
-            progress: &NoProgress,
-            timestamp: String::new(),
-            generate: None,
-            checked: Diags::new(),
-            refused: BTreeMap::new(),
-            places: Default::default(),
-        };
         self.provider.0.lock().calls.clear();
         self.provider.0.lock().starts = 0;
         let hooks = ScopeHooks(scope, Mutex::default());
-        let result = block_on(plan_with_hooks(inputs, &hooks));
+        let result = self.plan_with(text, &hooks);
         let remote = self.provider.0.lock();
         Planned {
             plan: result.plan.unwrap_or_else(|| panic!("{}\n{text}", result.diags)),
@@ -131,26 +64,10 @@ impl Stack {
     }
 
     fn apply(&mut self, text: &str, scope: RefreshScope) {
-        let (tree, schemas) = self.load(text);
         let Planned { plan, diags, .. } = self.plan(text, scope);
         assert!(!plan.errored, "{diags}\n{text}");
-        let applied = block_on(apply(Inputs {
-            plan: &plan,
-            variables: &plan.variables,
-            tree: &tree,
-            schemas: &schemas,
-            providers: &self.provider,
-            provisioners: &NoProvisioners,
-            caps: &EmptyContext,
-            outside: &NullHost,
-            progress: &NoProgress,
-            store: &NullHost,
-            stop: &StopFlag::new(),
-            patience: GracePeriods::default(),
-            terraform_version: "1.15.5",
-        }));
+        let applied = self.apply_with(text, &plan, &NoHooks, &NullHost, &StopFlag::new());
         assert!(!applied.diags.has_errors(), "{}\n{text}", applied.diags);
-        self.state = applied.state;
     }
 
     /// Plans with [`RefreshScope::Referenced`], and asserts that an approval of that plan covers the full one.

@@ -33,8 +33,9 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
 
     let failure = failed_apply(&client, &workspace).await.unwrap_or_default();
     printer.result(&format!(
-        "{}{failure}{}{}",
+        "{}{failure}{}{}{}",
         describe_deletion(&workspace),
+        describe_plan_warnings(&workspace),
         describe(&workspace),
         holds::describe(&workspace)
     ));
@@ -59,6 +60,15 @@ fn describe_deletion(workspace: &Workspace) -> String {
         text += "\n";
     }
     text
+}
+
+/// One paragraph for each warning of the latest plan, such as one about a change that returns after every apply.
+fn describe_plan_warnings(workspace: &Workspace) -> String {
+    let plan = ashlar_client::plan::current(workspace).ok();
+    let warnings = plan.into_iter().flat_map(|plan| &plan.warnings);
+    warnings
+        .map(|warning| format!("Warning: {}\n\n", escape_line(&warning.replace('\n', " "))))
+        .collect()
 }
 
 /// The Workspace's warnings, and then its obstacles. The error of a failed apply is omitted, because callers print it first.

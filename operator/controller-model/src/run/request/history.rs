@@ -18,6 +18,9 @@ pub struct History {
     /// Whether `last_applied` is the fallback plan, and therefore was never applied.
     #[serde(default)]
     pub has_only_fallback: bool,
+    /// Whether the last apply failed, was cancelled or was interrupted, and no plan has been empty since.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_unfinished_apply: bool,
     /// The digest of an interrupted plan whose approval can cover its remaining changes.
     #[serde(default)]
     pub interrupted: Option<String>,
@@ -76,6 +79,10 @@ impl History {
             expected_state: state_conflict::expected(status).cloned(),
             last_applied: last_applied(status),
             has_only_fallback: status.last_applied_plan.is_none() && status.fallback_plan.is_some(),
+            has_unfinished_apply: status
+                .conditions
+                .iter()
+                .any(|condition| condition.type_ == "Applied" && condition.status == "False"),
             record: StateRecord::of(status),
             elsewhere: None,
             is_read_only: false,

@@ -47,6 +47,10 @@ pub struct PlanParams {
     /// Whether the run starts without the state lock, and takes it only if it has something to write. It is set for a
     /// first plan, and for a drift check or a requested plan while no plan is pending.
     pub defer_lock: bool,
+    /// Whether the files, variables and plan settings that users edit are those of the last successful apply or empty
+    /// plan. Credentials and the outputs of dependencies may have changed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unedited: bool,
     /// The digest of the pending plan, if this run is a drift check and a user may be reviewing that plan or have
     /// approved it. If the new plan is equivalent, the run discards the new plan and reports `Outcome::Rechecked`.
     #[serde(default)]

@@ -30,7 +30,9 @@ use crate::{
         decide::is_low_priority,
         decision::Decision,
         observation::{Observation, ObservedState, task::PlanFrom},
-        observe::{Observed, holds::state_edits::hold_operation, minimal_refresh, replica::settings_hash},
+        observe::{
+            Observed, drift, holds::state_edits::hold_operation, minimal_refresh, replica::settings_hash,
+        },
         obstacles::assess,
         run_request::{PlanSource, Requester, Work},
         schedule::Schedule,
@@ -425,6 +427,9 @@ fn plan_params(observed: &Observed, kind: PlanKind, source: PlanSource, cause: C
             _ => None,
         },
         defer_lock: defers_lock(observation, cause),
+        is_unedited: observed
+            .current_inputs()
+            .is_some_and(|inputs| drift::has_same_edits(status, inputs)),
         check: match cause {
             Cause::Interval => check(observed),
             _ => None,

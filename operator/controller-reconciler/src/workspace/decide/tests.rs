@@ -54,6 +54,7 @@ pub(crate) fn pending() -> Observation {
             has_provider_objects: true,
             begun_plan: None,
             uncertain: Vec::new(),
+            unconfirmed: Vec::new(),
             foreign: false,
             is_owner_deleted: false,
             awaits_move: false,

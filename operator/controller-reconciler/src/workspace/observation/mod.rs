@@ -266,7 +266,8 @@ pub(crate) enum Correction {
     Allowed,
     /// The plan reverts drift that is not to be reverted automatically, and waits for an approval.
     NeedsApproval,
-    /// Reverting such drift is the plan's only change. It is not applied automatically, and the Workspace stays ready.
+    /// The plan only reverts such drift, or repeats changes that always return. It is not applied automatically, and the
+    /// Workspace stays ready.
     Withheld,
 }
 
@@ -346,6 +347,8 @@ pub(crate) struct ObservedState {
     pub(crate) begun_plan: Option<String>,
     /// The addresses of changes whose outcome is unknown.
     pub(crate) uncertain: Vec<String>,
+    /// The addresses of the objects whose last update did not succeed.
+    pub(crate) unconfirmed: Vec<String>,
     /// Whether a state exists that this Workspace has not taken ownership of.
     pub(crate) foreign: bool,
     /// Whether the state's owner is another Workspace that is being deleted, and may hand the state over.

@@ -9,7 +9,9 @@
 //!
 //! A user has edited something only if both digests have changed.
 
-use ashlar_api::{DriftMode, DriftStatus, PlanKind, PlanStatus, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{
+    DriftMode, DriftStatus, PlanKind, PlanStatus, RecurringStatus, WorkspaceSpec, WorkspaceStatus,
+};
 use ashlar_controller_model::{
     changes::ignored_drift,
     reporting::time::{status_time, status_time_after},
@@ -38,11 +40,18 @@ pub(crate) fn correction(
     inputs: Option<&ResolvedInputs>,
 ) -> Correction {
     track_synced_edits(status, inputs);
-    let has_same_edits = inputs.is_some_and(|inputs| status.synced_edits.as_ref() == Some(&inputs.edits));
+    let is_unedited = inputs.is_some_and(|inputs| has_same_edits(status, inputs));
 
-    let Some(plan) = PendingPlan::of(status).filter(|plan| correctable_drift(*plan).is_some()) else {
+    let Some(plan) = PendingPlan::of(status) else {
         return Correction::Allowed;
     };
+    let recurring = status.plan.as_ref().and_then(|plan| plan.recurring.as_ref());
+    if let Some(correction) = recurring.and_then(|recurring| of_recurring(spec, plan, recurring)) {
+        return correction;
+    }
+    if correctable_drift(plan).is_none() {
+        return Correction::Allowed;
+    }
 
     // A Workspace that was restored from a backup has no `syncedInputs`. Assume that the plan's inputs were in sync, so
     // that nothing counts as an edit.
@@ -50,11 +59,36 @@ pub(crate) fn correction(
         .synced_inputs
         .clone()
         .unwrap_or_else(|| plan.basis.inputs.clone());
-    let has_edits = synced_inputs != plan.basis.inputs && !has_same_edits;
+    let has_edits = synced_inputs != plan.basis.inputs && !is_unedited;
     let correction = correction_of(spec, plan, has_edits);
 
     status.synced_inputs = Some(synced_inputs);
     correction
+}
+
+/// Whether the inputs that users edit are those with which the Workspace was last in sync.
+pub(crate) fn has_same_edits(status: &WorkspaceStatus, inputs: &ResolvedInputs) -> bool {
+    status.synced_edits.as_ref() == Some(&inputs.edits)
+}
+
+/// Decides about a plan that has changes which return after every apply, and otherwise only reverts drift. Such changes
+/// are not edits. Returns `None` for any other plan.
+fn of_recurring(
+    spec: &WorkspaceSpec,
+    plan: PendingPlan<'_>,
+    recurring: &RecurringStatus,
+) -> Option<Correction> {
+    if !recurring.explains_plan || recurring.count == 0 {
+        return None;
+    }
+
+    Some(if mode(spec) == DriftMode::Report {
+        Correction::Withheld
+    } else if plan.drift.is_some_and(|drift| drift.reverts_ignored) {
+        Correction::NeedsApproval
+    } else {
+        Correction::Allowed
+    })
 }
 
 /// Updates `status.syncedEdits`, the digest of the user-edited inputs that belong to `status.syncedInputs`.
@@ -111,14 +145,15 @@ pub(crate) fn correction_of(spec: &WorkspaceSpec, plan: PendingPlan<'_>, has_edi
     }
 }
 
-/// Whether the ignore rules in the spec have changed since the plan's drift was classified.
+/// Whether the ignore rules in the spec have changed since the plan's drift or recurring changes were classified.
 pub(crate) fn is_outdated(spec: &WorkspaceSpec, plan: &PlanStatus) -> bool {
     let rules: &[_] = match &spec.drift_detection {
         Some(detection) => &detection.ignore,
         None => &[],
     };
 
-    let used_hash = plan.drift.as_ref().and_then(|drift| drift.ignore_hash.as_ref());
+    let of_drift = plan.drift.as_ref().and_then(|drift| drift.ignore_hash.as_ref());
+    let used_hash = of_drift.or(plan.recurring.as_ref().map(|recurring| &recurring.ignore_hash));
     used_hash.is_some_and(|hash| *hash != ignored_drift::hash(rules))
 }
 

@@ -171,7 +171,7 @@ fn findings(merge: AssumedMerge<'_>, status: &WorkspaceStatus, holds: &[Hold]) -
             checks: Some(&required_checks),
         }),
         authorship: &authorship::after_merge(workspace, status),
-        rejected_at: holds::rejected_at(&workspace.spec, holds, plan),
+        held_since: holds::held_since(&workspace.spec, holds, plan),
         merged: &merge.decisions.merged,
         continues: &[],
         now,

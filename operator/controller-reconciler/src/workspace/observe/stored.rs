@@ -274,11 +274,28 @@ fn observe_state(read: &StoredState, workspace: &Workspace, status: &WorkspaceSt
             .iter()
             .map(|intent| intent.subject.to_string())
             .collect(),
+        unconfirmed: unconfirmed_updates(stored),
         foreign,
         is_owner_deleted,
         awaits_move: read.awaits_move,
         needs_reencryption: stored.needs_reencryption,
     }
+}
+
+fn unconfirmed_updates(stored: &Recovered) -> Vec<String> {
+    let mut addresses = Vec::new();
+    for (resource, state) in &stored.state.resources {
+        for (key, instance) in &state.instances {
+            if instance
+                .current
+                .as_ref()
+                .is_some_and(|object| object.has_unconfirmed_update())
+            {
+                addresses.push(resource.instance(key.clone()).to_string());
+            }
+        }
+    }
+    addresses
 }
 
 /// Whether the run may have changed addresses or IDs in the state. Even a plan without changes can do so, because it

@@ -211,6 +211,7 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.finalization) = (true, Some(Err("It failed.".to_owned()))) }, |o| o.finalization = None),
     ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.unread_rejections) = (true, Some("It failed.".to_owned())) }, |o| o.unread_rejections = None),
     ("outputs", Reason::OutputsFailed, Effect::Delay, |o| { o.plan.as_mut().unwrap().standing = Standing::Applied; o.outputs_error = Some("It failed.".to_owned()) }, |o| o.outputs_error = None),
+    ("unconfirmed", Reason::UpdateUnconfirmed, Effect::Deny, |o| { o.plan.as_mut().unwrap().standing = Standing::Applied; o.state.unconfirmed = vec!["a.b".to_owned()] }, |o| o.state.unconfirmed.clear()),
     ("lock", Reason::LockHeld, Effect::Delay, |o| o.lock = Some(LockWait { lock: Box::new(HeldLock { message: "It is locked.".to_owned(), ..HeldLock::default() }), until: later() }), |o| o.lock = None),
 ];
 

@@ -216,6 +216,12 @@ fn describe_idle(
                 Reason::DriftDetected,
                 &*format!("{} {}", drift::message(found), drift_advice(observed, assessment)),
             ),
+            None if status.plan.as_ref().is_some_and(|plan| plan.recurring.is_some()) => (
+                True,
+                Reason::NoChanges,
+                "Infrastructure is up to date, apart from changes that return after every apply. \
+                 status.plan.warnings names them.",
+            ),
             None => (
                 True,
                 Reason::NoChanges,

@@ -1,10 +1,11 @@
 //! Describes the drift in the status.
 
-use ashlar_api::{DriftStatus, Standing, WorkspaceStatus};
-use ashlar_controller_model::reporting::message::truncate_to;
+use ashlar_api::{DriftStatus, DriftedResource, Standing, WorkspaceStatus};
+use ashlar_controller_model::{reporting::message::truncate_to, states::state::api_int};
 
-/// Leaves room for the sentence that follows the list.
-const MAX_LIST_BYTES: usize = 700;
+/// Together, these leave room for the sentence that follows the lists.
+const MAX_LIST_BYTES: usize = 550;
+const MAX_RENEWAL_BYTES: usize = 150;
 
 /// The drift that has been neither corrected nor ignored.
 pub(crate) fn reported(status: &WorkspaceStatus) -> Option<&DriftStatus> {
@@ -16,16 +17,33 @@ pub(crate) fn reported(status: &WorkspaceStatus) -> Option<&DriftStatus> {
 }
 
 pub(crate) fn message(drift: &DriftStatus) -> String {
-    let mut resources = Vec::new();
-    for resource in &drift.resources {
-        resources.push(if resource.deleted {
-            format!("{} (deleted)", resource.address)
-        } else {
-            format!("{} ({})", resource.address, resource.attributes.join(", "))
-        });
-    }
+    let (renewals, changed): (Vec<_>, Vec<_>) = drift.resources.iter().partition(|resource| resource.renewal);
+    let count = drift.count - api_int(renewals.len());
+    let mut sentences = Vec::new();
 
-    let list = truncate_to(&resources.join("; "), MAX_LIST_BYTES);
-    let noun = if drift.count == 1 { "resource" } else { "resources" };
-    format!("{} {noun} changed outside Ashlar: {list}.", drift.count)
+    if count > 0 {
+        let list = list(changed.into_iter().map(describe), MAX_LIST_BYTES);
+        let noun = if count == 1 { "resource" } else { "resources" };
+        sentences.push(format!("{count} {noun} changed outside Ashlar: {list}."));
+    }
+    if !renewals.is_empty() {
+        let addresses = renewals.into_iter().map(|resource| resource.address.clone());
+        let list = list(addresses, MAX_RENEWAL_BYTES);
+        sentences.push(format!(
+            "A renewal is due, so the provider asks to replace {list}."
+        ));
+    }
+    sentences.join(" ")
+}
+
+fn describe(resource: &DriftedResource) -> String {
+    if resource.deleted {
+        format!("{} (deleted)", resource.address)
+    } else {
+        format!("{} ({})", resource.address, resource.attributes.join(", "))
+    }
+}
+
+fn list(names: impl Iterator<Item = String>, max_bytes: usize) -> String {
+    truncate_to(&names.collect::<Vec<_>>().join("; "), max_bytes)
 }

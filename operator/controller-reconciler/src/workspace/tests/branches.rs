@@ -1,7 +1,8 @@
 //! A commit is applied in dependency order, however the Workspaces name their source.
 
 use super::{
-    sources::{Branch, FETCH, PLAN, finish_fetch, finish_fetch_with},
+    queued_applies::Branch,
+    sources::{FETCH, PLAN, finish_fetch, finish_fetch_with},
     *,
 };
 

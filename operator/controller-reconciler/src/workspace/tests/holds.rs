@@ -141,7 +141,10 @@ async fn a_rejection_overrides_an_earlier_approval_of_another_plan() {
     assert_eq!(fixture.status().holds[0].changes, parse("delete a.b"));
     fixture.edit(json!({"applyWindows": []}));
     assert_contains(fixture.held().await, "False/AwaitingApproval");
-    assert_contains(fixture.held().await, "a change was rejected after it was given");
+    assert_contains(
+        fixture.held().await,
+        "a change was rejected or held after it was given",
+    );
 
     fixture.review("bob", json!({"spec": {"digest": OTHER}}));
     assert!(fixture.starts_apply().await);

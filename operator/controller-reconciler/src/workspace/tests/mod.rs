@@ -18,6 +18,7 @@ mod ordering;
 mod ownership;
 mod policy;
 mod previews;
+mod queued_applies;
 mod reporting;
 mod reviews;
 mod sources;
@@ -62,6 +63,7 @@ pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
     PlanStatus {
         operation: None,
         drift: None,
+        recurring: None,
         digest: digest.to_owned(),
         kind: PlanKind::Apply,
         standing,

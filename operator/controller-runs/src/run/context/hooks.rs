@@ -131,6 +131,22 @@ impl Hooks for RunHooks<'_> {
         true
     }
 
+    fn remembers_failures(&self) -> bool {
+        true
+    }
+
+    fn ephemeral_opened(&self, address: &ResourceInstance, result: &Value) {
+        if let Some(recorder) = self.recorder {
+            recorder.ephemeral_opened(address, result);
+        }
+    }
+
+    fn ephemeral_used(&self, address: &ResourceInstance, arguments: &Value) {
+        if let Some(recorder) = self.recorder {
+            recorder.ephemeral_used(address, arguments);
+        }
+    }
+
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.arguments
             .lock()

@@ -82,6 +82,9 @@ pub(in crate::run) struct PlanNotes {
     /// The attributes that the plan's changes refer to. A later drift check compares their values.
     #[serde(default)]
     pub(in crate::run) reads: Reads,
+    /// Whether the plan has only changes that return after every apply.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(in crate::run) is_recurring: bool,
 }
 
 /// What a digest covers in addition to the plan and its files.

@@ -87,7 +87,8 @@ pub(super) async fn convert_objects(
     let started = process.switch_to(destination).await;
     if let Some(provider) = errors.take(started) {
         for (conversion, schema) in pending {
-            let response = provider.move_state(conversion.request()).await;
+            let private = conversion.object.provider_private();
+            let response = provider.move_state(conversion.request(&private)).await;
             if let Some(object) = errors.take(conversion.accept(response, schema)) {
                 converted.push((conversion.to.clone(), Arc::new(object)));
             }
@@ -154,14 +155,14 @@ impl<'a> Conversion<'a> {
         Ok(schema)
     }
 
-    fn request(&self) -> MoveRequest<'_> {
+    fn request<'r>(&'r self, private: &'r [u8]) -> MoveRequest<'r> {
         let identity = self.object.identity.as_ref();
         MoveRequest {
             source_provider: &self.source,
             source_kind: &self.from.resource.resource.kind,
             version: self.object.schema_version,
             json: &self.object.attributes,
-            private: &self.object.private,
+            private,
             identity: identity
                 .filter(|identity| !identity.json.is_empty())
                 .map(|identity| (identity.version, &*identity.json)),

@@ -106,6 +106,44 @@ pub(crate) async fn apply(
     schemas: &Schemas,
     providers: &dyn Providers,
 ) -> Result<Moves, Diags> {
+    let statements = statements(tree, state);
+    let graph = dependency_graph(&statements);
+    let mut moves = Moves {
+        cycles: graph.cycles(),
+        ..Moves::default()
+    };
+
+    let mut errors = Diags::new();
+    let mut process = LastProcess::new(providers);
+    // A cycle prevents all moves. Validation reports it after the walk.
+    for index in graph.order().unwrap_or_default() {
+        let statement = &statements[index];
+        errors.extend(moves.perform(statement, state, schemas, &mut process).await);
+    }
+    process.close().await;
+
+    into_result(errors).map(|_| Moves { statements, ..moves })
+}
+
+/// Returns the state with its objects at the addresses that [`apply`] gives them, and a map from each new address to the
+/// previous one. No object is converted to another resource type.
+pub(crate) fn without_conversion(
+    tree: &Tree,
+    state: &State,
+) -> (State, BTreeMap<ResourceInstance, ResourceInstance>) {
+    let statements = statements(tree, state);
+    let mut state = Cow::Borrowed(state);
+    let mut moves = Moves::default();
+    for index in dependency_graph(&statements).order().unwrap_or_default() {
+        let statement = &statements[index];
+        let transfers = moves.transfers(statement, &state);
+        moves.relocate(transfers, statement.span, &mut state);
+    }
+    (state.into_owned(), moves.from)
+}
+
+/// The declared moves, followed by the implied ones.
+fn statements(tree: &Tree, state: &State) -> Vec<Statement> {
     let mut statements: Vec<_> = declared_statements(tree).collect();
 
     // A resource that a `moved` block names gets no implied move.
@@ -123,23 +161,7 @@ pub(crate) async fn apply(
         }
     }
     statements.extend(automatic);
-
-    let graph = dependency_graph(&statements);
-    let mut moves = Moves {
-        cycles: graph.cycles(),
-        ..Moves::default()
-    };
-
-    let mut errors = Diags::new();
-    let mut process = LastProcess::new(providers);
-    // A cycle prevents all moves. Validation reports it after the walk.
-    for index in graph.order().unwrap_or_default() {
-        let statement = &statements[index];
-        errors.extend(moves.perform(statement, state, schemas, &mut process).await);
-    }
-    process.close().await;
-
-    into_result(errors).map(|_| Moves { statements, ..moves })
+    statements
 }
 
 /// The `moved` blocks of all modules.
@@ -214,6 +236,12 @@ impl Transfer {
     }
 }
 
+/// The old and new address of each instance that the transfers affect.
+fn routes(transfers: &[Transfer], state: &State) -> Vec<(ResourceInstance, ResourceInstance)> {
+    let instances = transfers.iter().flat_map(|transfer| transfer.instances(state));
+    instances.collect()
+}
+
 impl Moves {
     /// Decides what a statement moves, and records what it cannot move.
     fn transfers(&mut self, statement: &Statement, state: &State) -> Vec<Transfer> {
@@ -254,18 +282,27 @@ impl Moves {
         process: &mut LastProcess<'_>,
     ) -> Diags {
         let transfers = self.transfers(statement, state);
-        let routes: Vec<_> = transfers
-            .iter()
-            .flat_map(|transfer| transfer.instances(state))
-            .collect();
-
         let span = statement.span;
         let (converted, errors) = match &statement.provider {
-            Some(config) => convert_objects(&routes, &config.provider, span, state, schemas, process).await,
+            Some(config) => {
+                let routes = routes(&transfers, state);
+                convert_objects(&routes, &config.provider, span, state, schemas, process).await
+            }
             None => (Vec::new(), Diags::new()),
         };
 
-        for (from, to) in routes {
+        self.relocate(transfers, span, state);
+        if let Some(config) = &statement.provider {
+            for (address, object) in converted {
+                state.to_mut().set(&address, None, config, Some(object));
+            }
+        }
+        errors.map(|error| error.with_context(span))
+    }
+
+    /// Moves objects in the state, and records that the block at `span` moved them.
+    fn relocate(&mut self, transfers: Vec<Transfer>, span: Span, state: &mut Cow<'_, State>) {
+        for (from, to) in routes(&transfers, state) {
             self.spans.insert(from.resource.clone(), span);
             self.spans.insert(to.resource.clone(), span);
             // An object that moves several times is reported with its first address.
@@ -279,12 +316,6 @@ impl Moves {
                 Transfer::Resource(from, to) => state.to_mut().move_resource(&from, to),
             }
         }
-        if let Some(config) = &statement.provider {
-            for (address, object) in converted {
-                state.to_mut().set(&address, None, config, Some(object));
-            }
-        }
-        errors.map(|error| error.with_context(span))
     }
 
     /// The last block that moved an object from or to a resource.

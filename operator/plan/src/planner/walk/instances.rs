@@ -94,7 +94,14 @@ impl<'a> PlanWalk<'_, 'a> {
         };
         let importing = importing.as_ref();
 
-        let outcome = if self.refresh.scope == RefreshScope::All {
+        let hooks = self.engine.hooks;
+        let outcome = if let Some(stored) = stored
+            && stored.has_unconfirmed_update()
+            && hooks.remembers_failures()
+            && !hooks.only_reads()
+        {
+            Box::pin(instance.plan_unconfirmed(stored, self.options, triggered, absent)).await?
+        } else if self.refresh.scope == RefreshScope::All {
             instance
                 .plan_managed(stored, importing, None, self.options, triggered, absent)
                 .await?

@@ -325,6 +325,7 @@ impl Instance<'_, '_> {
         if !config.marks_deep().contains(Mark::Ephemeral) {
             return Ok(());
         }
+        self.engine.hooks.ephemeral_used(&self.address, config);
 
         let write_only = write_only_paths(&self.schema.block, config);
         let (_, marks) = config.clone().unmark_deep_with_paths();

@@ -8,6 +8,7 @@
 //! | [`refresh`] | Reads an object's current attributes |
 //! | [`change`] | Has the provider plan the change, applies `ignore_changes`, and chooses the action |
 //! | [`conditions`] | Preconditions and postconditions |
+//! | `unconfirmed`, [`locate`] | Plans an instance whose last update did not succeed, and finds its object |
 //! | [`removal`] | Plans to destroy or forget an object |
 //! | [`data`], `open` | Reads a data source, and opens an ephemeral resource |
 //! | `response` | The rules for the objects that providers return |
@@ -22,12 +23,14 @@ pub mod conditions;
 pub mod data;
 mod data_store;
 mod import;
+pub mod locate;
 pub mod managed;
 mod open;
 pub mod refresh;
 pub mod removal;
 pub(crate) mod response;
 pub mod stored;
+mod unconfirmed;
 
 use std::sync::Arc;
 
@@ -139,7 +142,7 @@ impl DecodedObject {
     pub fn from_stored(object: &Object, value: Value, identity: Option<Value>) -> Self {
         Self {
             value,
-            private: object.private.clone(),
+            private: object.provider_private(),
             status: object.status,
             dependencies: object.dependencies.clone(),
             create_before_destroy: object.create_before_destroy,

@@ -40,6 +40,7 @@ impl<'a> Instance<'_, 'a> {
         if !is_opened {
             return (without_postconditions(), Ok((value, diags)));
         }
+        self.engine.hooks.ephemeral_opened(&self.address, &value);
 
         let (postconditions, new_diags) = self.postconditions(&self.scope(Some(&value)), Severity::Error);
         diags.extend(new_diags);

@@ -9,7 +9,7 @@ use ashlar_port::{PlanRequest, Provider};
 use ashlar_state::Object;
 use ashlar_value::{Dialect, Value, schema::Schema};
 
-use super::{DecodedObject, refresh::refresh, stored::read_stored};
+use super::{DecodedObject, locate::Reader, refresh::refresh, stored::read_stored};
 use crate::{
     model::{Action, Change, Options, Reason, unmarked},
     runtime::{Engine, extend_or_fail, locate_optional},
@@ -93,6 +93,14 @@ impl Removal<'_, '_> {
         plans_removal: bool,
     ) -> Result<RemovalOutcome, Diags> {
         let provider = &*self.engine.provider(&self.provider)?;
+        if stored.has_unconfirmed_update()
+            && self.engine.hooks.remembers_failures()
+            && self.needs_refresh(plans_removal)
+            && let Some(outcome) = Box::pin(self.read_unconfirmed(provider, stored)).await?
+        {
+            return Ok(outcome);
+        }
+
         let (previous, mut diags) =
             read_stored(self.engine, provider, &self.address, self.schema, stored, None).await?;
 
@@ -110,6 +118,28 @@ impl Removal<'_, '_> {
             change: None,
             diags,
         })
+    }
+
+    /// Reads an object whose last update did not succeed, and may have renamed it. Returns `None` if it is not found.
+    async fn read_unconfirmed(
+        &self,
+        provider: &dyn Provider,
+        stored: &Object,
+    ) -> Result<Option<RemovalOutcome>, Diags> {
+        let reader = Reader {
+            engine: self.engine,
+            provider,
+            address: &self.address,
+            schema: self.schema,
+            body: None,
+        };
+        let found = reader.locate(&reader.versions(stored).await?).await?;
+        Ok(found.map(|found| RemovalOutcome {
+            previous: found.version,
+            refreshed: Some(found.current),
+            change: None,
+            diags: Diags::new(),
+        }))
     }
 
     /// Whether to read the object. Terraform does not refresh an object that it plans to forget, but OpenTofu does.

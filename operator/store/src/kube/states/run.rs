@@ -209,7 +209,7 @@ impl KubeStore {
                 workspace: self.owner.as_ref().map(|owner| owner.uid.clone()),
                 change: attempt.map(|attempt| attempt.change.clone()),
             },
-            follows_failure: attempt.is_some_and(|attempt| attempt.follows_failure),
+            may_repeat: attempt.is_some_and(|attempt| attempt.may_repeat),
         });
         let retained = self
             .history

@@ -22,15 +22,19 @@ const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgr
 /// The scenarios that are repeated with Jobs.
 const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
 /// One written story for each area. `release-check` plays all of them.
-const STORY_SAMPLE: [&str; 12] = [
+const STORY_SAMPLE: [&str; 16] = [
     "approval-and-rotations",
     "destroy-action-and-interruption",
     "fleet-dependent-polls-first",
     "fleet-restore-workspaces-first",
     "import-in-child-module",
+    "mixed/failed-update",
+    "mixed/ignored-drift-and-timestamp",
     "mixed/late-approval",
+    "mixed/outage-during-check",
     // This story advances the operator's clock.
     "mixed/rejection-and-reopening",
+    "mixed/split-password",
     "rejection-and-another-commit",
     "replica-conflict-and-recovery",
     "review-approval-survives-merge",

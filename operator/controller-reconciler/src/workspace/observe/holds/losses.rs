@@ -5,6 +5,10 @@
 //!   uses the wrong account. The plan would create them again, or drop them from the state.
 //! - `FilesLost`: the operator has lost a generated file or could not keep it, and the plan has deletions that may
 //!   result from that.
+//! - `FollowsMissingObject`: the plan destroys existing objects only because another one is missing.
+//! - `GeneratedValueSplit`: a retry or a drift correction writes a generated value to only some of its users.
+//!
+//! Every plan decides about the last two again, so they hold only changes of the latest plan.
 
 use ashlar_api::{Reason, WorkspaceStatus};
 use ashlar_controller_model::{changes::change_set, run::result::PlanContents};
@@ -41,4 +45,18 @@ pub(super) fn hold(status: &mut WorkspaceStatus, contents: &PlanContents, now: T
 
     let of_files = begin::new(Reason::FilesLost, None, &contents.lost_files, now);
     begin::add(status, of_files);
+
+    for (reason, changes) in [
+        (Reason::FollowsMissingObject, &contents.following_missing),
+        (Reason::GeneratedValueSplit, &contents.splitting_values),
+    ] {
+        for hold in status
+            .holds
+            .iter_mut()
+            .filter(|hold| hold.reason == reason.as_str())
+        {
+            hold.changes = change_set::intersection(&hold.changes, changes);
+        }
+        begin::add(status, begin::new(reason, None, changes, now));
+    }
 }

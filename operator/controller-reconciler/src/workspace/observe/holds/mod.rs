@@ -228,15 +228,23 @@ pub(crate) fn cover_all_addresses(holds: &[Hold]) -> bool {
     held.any(|(_, address)| address == "*")
 }
 
-/// The time of the latest rejection whose hold overlaps the plan.
-pub(crate) fn rejected_at(
+/// The start of the latest hold that overlaps the plan and needs a new approval.
+///
+/// Besides a rejection, that is a missing object. Each outage can lead to the same digest, and an approval that was given
+/// during an earlier one says nothing about the object now.
+pub(crate) fn held_since(
     spec: &WorkspaceSpec,
     holds: &[Hold],
     plan: Option<PendingPlan<'_>>,
 ) -> Option<Timestamp> {
     overlapping(spec, holds, plan)
         .into_iter()
-        .filter(|(hold, _)| hold.reason == Reason::ApprovalRejected.as_str())
+        .filter(|(hold, _)| {
+            matches!(
+                Reason::parse(&hold.reason),
+                Some(Reason::ApprovalRejected | Reason::FollowsMissingObject)
+            )
+        })
         .map(|(hold, _)| hold.since.0)
         .max()
 }

@@ -159,7 +159,7 @@ fn find_policies(
             keys,
         },
         authorship: &authorship::of_own_plan(workspace, status, &subject.admission.automation_users),
-        rejected_at: holds::rejected_at(&workspace.spec, &status.holds, plan),
+        held_since: holds::held_since(&workspace.spec, &status.holds, plan),
         merged: &decisions.merged,
         continues,
         now: subject.now,

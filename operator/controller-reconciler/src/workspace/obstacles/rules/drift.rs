@@ -20,7 +20,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let message = if plan.reverts_ignored_drift {
         "The plan reverts ignored drift."
     } else {
-        "spec.driftDetection does not allow the plan to act on drift automatically."
+        "spec.driftDetection does not allow the plan to act on drift or repeat changes automatically."
     };
     vec![Obstacle::needs_approval(Reason::DriftDetected, message, "")]
 }

@@ -64,6 +64,12 @@ fn message(hold: &Hold, changes: &ChangeSet) -> String {
             "A provider did not find objects after its inputs changed, or found none of several, so the plan \
              would {list}."
         ),
+        Some(Reason::FollowsMissingObject) => {
+            format!("Only because a provider did not find another object, the plan would {list}.")
+        }
+        Some(Reason::GeneratedValueSplit) => format!(
+            "Only some of the resources that use a generated value would get its new version if the plan were to {list}."
+        ),
         Some(Reason::FilesLost) => {
             format!("A generated file was lost, moved or not kept, so the plan would {list}.")
         }
@@ -105,6 +111,16 @@ fn advice(observed: &Observation, hold: &Hold) -> String {
         }
         Some(Reason::StateRecovered) => "Check that the replica had the latest changes.".to_owned(),
         Some(Reason::ObjectsMissing) => "Check the account, region and credentials.".to_owned(),
+        Some(Reason::FollowsMissingObject) => {
+            "Check that the missing object is really gone. A provider can also report that during an outage, and the \
+             next plan then ends this hold."
+                .to_owned()
+        }
+        Some(Reason::GeneratedValueSplit) => {
+            "Instead of approving, increase the *_wo_version argument of every resource that uses the value. \
+             status.plan.warnings names them."
+                .to_owned()
+        }
         Some(Reason::FilesLost) => {
             "status.plan.warnings has the cause. If a file was not kept, every plan repeats this until you \
              remove it from the source or raise the limit."

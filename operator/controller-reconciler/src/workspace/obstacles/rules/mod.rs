@@ -5,7 +5,7 @@
 //! | Subject | Rules |
 //! |---|---|
 //! | The state and its lock | `unreadable`, `conflict`, `uncertain`, `lock`, `replica`, `namespace_move` |
-//! | Inputs, outputs and failed runs | `inputs`, `outputs`, `backoff` |
+//! | Inputs, outputs and failed runs | `inputs`, `outputs`, `backoff`, `unconfirmed` |
 //! | The spec's mode and approval policy | `suspension`, `plan_only`, `manual`, `drift` |
 //! | PlanPolicies and approvers | `denial`, `approval_rules`, `checks`, `policy_error`, `rejection` |
 //! | The time of an apply | `freeze`, `window` |
@@ -44,6 +44,7 @@ mod successor;
 mod suspension;
 mod switch_to_flux;
 mod uncertain;
+mod unconfirmed;
 mod unconfirmed_merge;
 mod unreadable;
 mod unverified_source;
@@ -88,5 +89,6 @@ pub(super) const TABLE: &[Rule] = &[
     ("successor", successor::find),
     ("release", release::find),
     ("outputs", outputs::find),
+    ("unconfirmed", unconfirmed::find),
     ("lock", lock::find),
 ];

@@ -39,7 +39,7 @@ use ashlar_controller_model::{
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{Options, Plan, RefreshReport, Schemas};
 use ashlar_port::{NoProgress, Progress};
-use ashlar_provenance::{BlockArguments, Provenance, Recorder};
+use ashlar_provenance::{BlockArguments, Provenance, Recorder, SharedValues};
 use ashlar_provider::Purpose;
 use ashlar_runner::{Extensions, PlanRequest, Settings, plan_with};
 use ashlar_store::{Recovered, kube::Slot};
@@ -89,6 +89,8 @@ pub(super) struct Variant {
     /// Plans against the stored objects, without a refresh. Such a plan is only compared with the real one, so its
     /// progress and diagnostics are not reported.
     pub(super) is_hypothetical: bool,
+    /// Gives `plantimestamp()` its value in a hypothetical plan, where it is otherwise unknown.
+    pub(super) knows_time: bool,
     /// Uses the provider processes and credential files that a group of Workspaces shares for drift checks. Such a plan
     /// is not reported either.
     pub(super) shared: Option<Arc<Membership>>,
@@ -127,6 +129,8 @@ pub(super) struct Created {
     pub(super) block_arguments: BlockArguments,
     /// Where the arguments of providers and resources come from.
     pub(super) provenance: Provenance,
+    /// The ephemeral values that several write-only arguments use.
+    pub(super) shared_values: SharedValues,
     /// How secrets can reach the outputs that are not sensitive. `None` if `tree` is `None`, or if the plan's `Variant`
     /// is hypothetical or shared.
     pub(super) exposure: Option<Exposure>,
@@ -239,7 +243,7 @@ pub(super) async fn create(
         .with_hooks(&hooks)
         .with_purpose(&purpose)
         .with_version_check(prepared.version_check)
-        .with_unknown_time(variant.is_hypothetical);
+        .with_unknown_time(variant.is_hypothetical && !variant.knows_time);
     let progress: &dyn Progress = if is_reported {
         &*session.handle
     } else {
@@ -319,6 +323,7 @@ pub(super) async fn create(
         provider_arguments: arguments,
         block_arguments: hooks.block_arguments(),
         provenance: recorder.take(),
+        shared_values: recorder.shared_values(&plan),
         unkept_file_users: kept_files::users_of(&kept.unkept, &stored.state, &bundle.root, path),
         plan,
         encoded,

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use ashlar_addr::ResourceInstance;
 use ashlar_api::{DriftIgnore, DriftStatus, DriftedResource};
 use ashlar_controller_model::{
     changes::ignored_drift::{self, is_ignored, selects},
@@ -12,11 +13,11 @@ use ashlar_controller_model::{
     states::state::api_int,
 };
 use ashlar_diag::Diag;
-use ashlar_plan::{Drifted, Mode, Plan};
+use ashlar_plan::{Drifted, Mode, Plan, Schemas};
 use ashlar_state::{Object, attributes_and_sensitivity};
 use ashlar_value::{Type, Value};
 
-use super::cause::Causes;
+use super::{cause::Causes, known_drift::current_changes, renewals};
 use crate::run::plan::summary::{MAX_CHANGES, MAX_PATHS, clip};
 
 /// The size limit of the list of ignored drift in a warning. It leaves room for the advice that follows the list.
@@ -27,6 +28,8 @@ const MAX_LIST_BYTES: usize = 150;
 pub(super) struct ClassifiedDrift {
     pub(super) reported: Vec<Drifted>,
     pub(super) ignored: Vec<Drifted>,
+    /// The instances in `reported` whose provider asks for a replacement.
+    pub(super) renewals: BTreeSet<ResourceInstance>,
 }
 
 impl ClassifiedDrift {
@@ -61,6 +64,21 @@ impl ClassifiedDrift {
         classified
     }
 
+    /// Finds the renewals among the reported drift of `plan`.
+    pub(super) fn with_renewals(mut self, plan: &Plan, schemas: &Schemas) -> Self {
+        if !self.reported.is_empty() {
+            let changes = current_changes(plan);
+            let is_renewal = |address: &&ResourceInstance| {
+                changes
+                    .get(address)
+                    .is_some_and(|change| renewals::is_renewal(change, schemas))
+            };
+            let addresses = self.reported.iter().map(|drifted| &drifted.address);
+            self.renewals = addresses.filter(is_renewal).cloned().collect();
+        }
+        self
+    }
+
     /// The value of `status.plan.drift` for a plan in `mode`. Only a normal plan reverts drift.
     pub(super) fn status(&self, causes: &Causes, mode: Mode, rules: &[DriftIgnore]) -> Option<DriftStatus> {
         if self.reported.is_empty() && self.ignored.is_empty() {
@@ -71,6 +89,7 @@ impl ClassifiedDrift {
             address: clip(address.to_string()),
             ty: clip(address.resource.resource.kind.to_string()),
             deleted: attributes.is_empty(),
+            renewal: self.renewals.contains(address),
             attributes: attributes.iter().take(MAX_PATHS).cloned().map(clip).collect(),
         };
         Some(DriftStatus {
@@ -83,8 +102,15 @@ impl ClassifiedDrift {
         })
     }
 
-    /// Names the ignored drift, for a plan that reverts it.
-    pub(super) fn warning(&self) -> Option<Diag> {
+    /// The warnings for a plan that reverts the drift.
+    pub(super) fn warnings(&self) -> impl Iterator<Item = Diag> {
+        let renewed: Vec<_> = self.renewals.iter().map(ToString::to_string).collect();
+        self.ignored_warning()
+            .into_iter()
+            .chain(renewals::warning(&renewed))
+    }
+
+    fn ignored_warning(&self) -> Option<Diag> {
         if self.ignored.is_empty() {
             return None;
         }

@@ -1,73 +1,81 @@
 //! Creates the plan of a Workspace, with the cause of each change.
 //!
-//! Without drift, this runs the engine once. With drift, it can run up to two more plans:
+//! Most plans run the engine once. Some need further plans to compare with:
 //!
 //! - A *hypothetical* plan shows the changes that the configuration would cause without the drift. Comparing it with
-//!   the real plan separates the two causes.
-//! - A *correction* is a plan in which every change follows from drift. If a correction would revert attributes that
-//!   `spec.driftDetection.ignore` selects, it is planned again with those attributes preserved.
+//!   the real plan separates the two causes. It also opens the ephemeral resources a second time.
+//! - A *later* plan shows which values differ in every plan.
+//! - If a plan without an edit would change attributes that `spec.driftDetection.ignore` selects, it is planned again
+//!   with those attributes preserved.
 //!
 //! This stage also computes the next *baseline*: data that is stored with the state, and that later plans use to
-//! explain their changes. It also reports the *losses*: objects and files that are missing, possibly by accident. The
-//! reconciler *holds* the changes that result from a loss, which means that they need approval.
+//! explain their changes. It also reports the *losses*: the changes that may follow from an accident, such as a missing
+//! object or file. The reconciler *holds* those changes, which means that they need approval.
 //!
 //! | Module | Purpose |
 //! |---|---|
-//! | `minimal` | Tries a plan that reads only some objects |
+//! | `planner`, `minimal` | Runs the engine, and first tries a plan that reads only some objects |
+//! | `analysis` | Sorts the changes of one plan, with the next five modules |
 //! | `cause` | Finds the cause of each change |
 //! | `drift` | Separates reported from ignored drift |
 //! | `known_drift` | Recognizes drift that is already in the state |
+//! | `renewals` | Recognizes the replacements that a provider asks for |
+//! | `recurring` | Recognizes the changes that return after every apply |
 //! | `lost_objects` | Finds missing objects that may exist in another account |
-//! | `lost_files` | Finds deletions that may result from a lost file |
+//! | `missing_objects` | Finds deletions that follow from a missing object |
+//! | `lost_files`, `moved_directory` | Finds deletions that may result from a lost file or a new working directory |
+//! | `split_values` | Finds generated values that reach only some of their users |
+//! | `baseline` | Computes the next baseline |
+//! | `attributes` | Looks up attributes in a schema |
 
+mod analysis;
+mod attributes;
+mod baseline;
 mod cause;
 pub(super) mod drift;
 pub(super) mod known_drift;
 mod lost_files;
 mod lost_objects;
 mod minimal;
+mod missing_objects;
+mod moved_directory;
+mod planner;
+mod recurring;
+pub(super) mod renewals;
+mod split_values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::ConfigResource;
-use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason};
+use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason, RecurringStatus};
 use ashlar_controller_model::{
     changes::{change_set, moves::follow_drift},
     run::{request::PlanParams, result::RunError},
-    states::{
-        baseline::{Baseline, limits},
-        state_record::StateRecord,
-    },
+    states::baseline::{Baseline, limits},
 };
 use ashlar_diag::Diag;
-use ashlar_plan::{Action, Drifted, Mode, Plan};
+use ashlar_plan::{Action, Mode, Plan};
 use ashlar_store::{Recovered, kube::Slot};
 
 use self::{
+    analysis::{Analysis, Analyzer},
     cause::{CauseEvidence, DriftScope},
-    drift::ClassifiedDrift,
     known_drift::DriftMemory,
+    planner::Planner,
+    recurring::{
+        Recurrence,
+        memory::{Memory, Progress},
+    },
 };
 use super::{
     engine::{
-        Created, Variant, create,
-        protection::protected_resource,
+        Created,
         provider_inputs::{self, Comparison},
     },
     summary::{changes::Losses, moves},
 };
 use crate::run::{
-    context::{
-        hooks::Preserved,
-        session::{RunSession, require_inputs},
-    },
-    inputs::{
-        kept_files::{Completeness, UNFINISHED},
-        workdir::count_format_1_names,
-    },
-    output_guard::{OutputGuard, providers},
-    reuse::renewal,
-    stored::destroy_settings,
+    context::{hooks::Preserved, session::RunSession},
+    inputs::kept_files::Completeness,
 };
 
 /// A plan, and why it has its changes.
@@ -76,11 +84,21 @@ pub(super) struct Explained {
     /// The cause of each change, by its address and the key of a deposed object.
     pub(super) causes: BTreeMap<String, ChangeCause>,
     pub(super) drift: Option<DriftStatus>,
-    /// Names the ignored drift that the plan reverts.
-    pub(super) warning: Option<Diag>,
+    pub(super) recurring: Option<RecurringStatus>,
+    pub(super) warnings: Vec<Diag>,
     pub(super) losses: Losses,
     /// What to store with the state if the plan is applied, or has no changes.
     pub(super) baseline: Baseline,
+}
+
+/// The hypothetical plan, if the real one needs it.
+#[derive(Default)]
+struct Hypothetical {
+    plan: Option<Plan>,
+    /// Whether `plan` decides the causes. Otherwise they are derived from the dependencies.
+    is_evidence: bool,
+    /// The provider inputs that differ in every plan, such as a new token.
+    renewed: BTreeSet<String>,
 }
 
 /// Plans against `stored`, as often as it takes to find the causes of the changes.
@@ -90,115 +108,99 @@ pub(super) async fn explain(
     stored: &Recovered,
     params: &PlanParams,
 ) -> Result<Explained, RunError> {
-    let rules = &session.settings.ignored_drift;
-    let earlier = earlier_baseline(session, stored);
-    let always_preserved = Preserved::always(rules);
-    let plan_variant = |variant| Box::pin(create(session, slot, stored, params, variant));
-    let edited = edited_changes(session);
-
-    let mut created = match Box::pin(minimal::attempt(session, slot, stored, params, &earlier)).await? {
-        Some(created) => created,
-        None => {
-            // This full refresh may count as a drift check, which can need new provider processes so that no provider's
-            // cache hides drift. If a user requested the plan, `execute` has already retired the old processes.
-            let is_requested = false;
-            renewal::retire_providers(session, is_requested, params.replaced_check_interval);
-            plan_variant(preserving(&always_preserved, &[])).await?
-        }
+    let planner = Planner {
+        session,
+        slot,
+        stored,
+        params,
     };
+    let rules = &session.settings.ignored_drift;
+    let key = session.env.keys.hash_key();
+    let earlier = baseline::earlier(session, stored);
+    let mut created = planner.first(&earlier).await?;
 
     // The plan reverts the drift that its refresh has found, and the drift that the state already has.
-    let Created { plan, schemas, .. } = &created;
     let mut known = earlier.drift.clone();
-    follow_drift(&mut known, &moves::of_plan(plan));
-    let memory = DriftMemory {
-        known: &known,
-        forgotten: earlier.forgotten_drift.as_deref(),
-        key: session.env.keys.hash_key(),
+    follow_drift(&mut known, &moves::of_plan(&created.plan));
+    let progress = Progress {
+        is_unedited: params.is_unedited,
+        has_unfinished_apply: is_retry(session, stored),
     };
-    let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
+    let analyzer = Analyzer {
+        rules,
+        edited: edited_changes(session),
+        known_drift: DriftMemory {
+            known: &known,
+            forgotten: earlier.forgotten_drift.as_deref(),
+            key,
+        },
+        recent: Memory::new(&created.plan, earlier.recent_changes.as_ref(), progress, key),
+    };
 
-    // `defer_lock` is set for a drift check or a requested plan with the inputs of a completed plan, so the
-    // configuration has not changed. (It is also set for a first plan, which has no drift.) If such a plan only
-    // restores stored values, it is a correction, and no hypothetical plan has to prove that.
-    let is_known_correction = params.defer_lock && scope.only_restores_values();
-    // The second plan is the hypothetical one. It also reveals the *renewed* provider inputs: those that differ in
-    // every plan, such as a new token. They matter if an object is missing, because changed inputs may select another
-    // account. If the second plan fails, the causes are derived from the dependencies instead.
-    let needs_second_plan = scope.affects_plan() && (!is_known_correction || !plan.vanished().is_empty());
-    let mut renewed = BTreeSet::new();
-    let mut hypothetical = None;
-    if needs_second_plan
-        && let Ok(second) = plan_variant(without_refresh(&always_preserved, &scope.known)).await
-    {
-        renewed = provider_inputs::renewed(&created.provider_inputs, &second.provider_inputs);
-        if !is_known_correction {
-            hypothetical = Some(second.plan);
-        }
+    let scope = analyzer.scope(&created);
+    let hypothetical = Hypothetical::plan(planner, &created, &scope).await;
+    let evidence = hypothetical.evidence();
+    let mut later = None;
+    let mut analysis = analyzer.analyze(&created, &evidence, None);
+    if analysis.recurrence.needs_later_plan {
+        later = planner.later().await.ok().map(|later| later.plan);
+        analysis = analyzer.analyze(&created, &evidence, later.as_ref());
     }
 
-    let evidence = match &hypothetical {
-        Some(other) => CauseEvidence::Hypothetical(other),
-        None => CauseEvidence::Dependencies,
-    };
-    let mut causes = scope.causes(&evidence, &edited);
-    let mut drift = ClassifiedDrift::new(&scope.reverted, rules);
-
-    // The next baseline records the drift of the objects that have no change from the configuration. It also records
-    // the hashes of the provider inputs with which this plan read its objects.
-    let unconfigured = scope
-        .reverted
-        .iter()
-        .filter(|drifted| !causes.configured.contains(&drifted.address));
+    // The next baseline records the drift that no change from the configuration explains. It also records the hashes of
+    // the provider inputs with which this plan read its objects.
+    let Created { plan, schemas, .. } = &created;
     let inputs = Comparison {
         current: &created.provider_inputs,
         earlier: &earlier.providers,
-        renewed,
+        renewed: hypothetical.renewed.clone(),
         limits: (!created.has_tested_inputs()).then(|| limits(&session.settings.plan)),
     };
+    let always_preserved = Preserved::always(rules).rules;
     let mut baseline = Baseline {
-        drift: memory.after(plan, schemas, unconfigured, &always_preserved.rules),
+        drift: analyzer
+            .known_drift
+            .after(plan, schemas, analysis.unconfigured.iter(), &always_preserved),
         providers: inputs.verified(&lost_objects::providers_with_objects(plan)),
-        ..next_baseline(session, &created, &earlier)
+        ..baseline::next(session, &created, &earlier)
     };
     // The baseline has a size limit. Drift that is in the state but does not fit into the baseline is *forgotten*.
     let dropped_drift = baseline.limit_drift();
     let remembers_all = dropped_drift.is_none();
-    if plan.options.mode == Mode::RefreshOnly {
-        baseline.forget_drift(dropped_drift);
+    match plan.options.mode {
+        Mode::Normal => baseline.recent_changes = Some(analyzer.recent.next(&analysis.recurrence.signatures)),
+        Mode::RefreshOnly => baseline.forget_drift(dropped_drift),
+        Mode::Destroy => {}
     }
 
-    let has_moved = has_moved_directory(session, &created, stored, &earlier);
-    let losses = Losses {
+    let has_moved = moved_directory::has_moved(session, &created, stored, &earlier);
+    let mut losses = Losses {
         objects: lost_objects::find(plan, &inputs, &stored.uncertain),
-        deletions: lost_deletions(&created, &scope, hypothetical.as_ref(), has_moved),
+        deletions: lost_deletions(&created, &scope, &evidence, has_moved),
+        ..Losses::default()
     };
 
-    // A correction must not revert ignored drift, so discard it or plan it again. The exception is a baseline that has
-    // forgotten some drift: a change that looks like drift may then be a user's edit, which must not be dropped.
-    let is_correction = causes.is_correction && plan.options.mode == Mode::Normal;
-    if is_correction && !drift.ignored.is_empty() && earlier.forgotten_drift.is_none() {
-        let only_reverts_ignored =
-            drift.reported.is_empty() && plan.is_explained_by(&scope.reverted, schemas);
-        if only_reverts_ignored {
-            discard_changes(&mut created.plan);
-            drift.ignored.clear();
-            causes.of_changes.clear();
+    // A plan without an edit must not change ignored attributes, so discard it or plan it again. The exception is a
+    // baseline that has forgotten some drift: a change that looks like drift may then be a user's edit.
+    let spared = analyzer.spared(plan, &analysis);
+    if !spared.is_empty() && earlier.forgotten_drift.is_none() {
+        if analysis.consists_of(&spared, &created) {
+            discard_changes(&mut created.plan, &mut analysis);
             // Keep the earlier hashes, because the new provider inputs may select the wrong account.
             if !losses.objects.is_empty() {
                 baseline.providers.clone_from(&earlier.providers);
             }
         } else if remembers_all {
-            // Plan again, and leave the ignored attributes as they are.
-            let replanned = plan_variant(preserving(&always_preserved, &drift.ignored)).await?;
-            let Created { plan, schemas, .. } = &replanned;
-            let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
-            let remaining = ClassifiedDrift::new(&scope.reverted, rules);
+            let replanned = planner.preserving(&spared).await?;
+            let evidence = if analysis.causes.is_correction {
+                &CauseEvidence::Correction
+            } else {
+                &evidence
+            };
+            let remaining = analyzer.analyze(&replanned, evidence, later.as_ref());
             // The drift differs if a set has both ignored and reported drift, or if more has drifted since.
-            if remaining.reported == drift.reported {
-                causes = scope.causes(&CauseEvidence::Correction, &edited);
-                drift = remaining;
-                created = replanned;
+            if remaining.drift.reported == analysis.drift.reported {
+                (created, analysis) = (replanned, remaining);
             }
         }
     }
@@ -206,67 +208,97 @@ pub(super) async fn explain(
     // An output is *withheld* if it contains a secret without being sensitive. An apply updates the list of such
     // outputs when it saves the state. A plan without changes has no apply, so the list is updated here.
     if !created.plan.wants_approval() {
-        withhold_outputs(&mut baseline, &created, params, stored, &earlier)?;
+        baseline::withhold_outputs(&mut baseline, &created, params, stored, &earlier)?;
     }
     if has_moved && !losses.deletions.is_empty() {
-        created.diags.push(moved_directory());
+        created.diags.push(moved_directory::warning());
     }
 
-    let mode = created.plan.options.mode;
+    let plan = &created.plan;
+    let mut warnings = Vec::new();
+    if plan.options.mode == Mode::Normal {
+        losses.following_missing =
+            missing_objects::following_deletions(plan, &analysis.reverted, hypothetical.plan.as_ref());
+        let splits = find_splits(planner, &created).await;
+        losses.splitting_values = split_values::unintended(
+            &splits,
+            &analysis.causes.of_changes,
+            progress.has_unfinished_apply,
+        );
+
+        warnings.extend(splits.iter().map(split_values::Split::warning));
+        warnings.extend(analysis.drift.warnings());
+        warnings.extend(analysis.recurrence.warnings());
+        if progress.has_unfinished_apply {
+            warnings.extend(missing_objects::repeated_creation(plan, &earlier));
+        }
+    }
+
     Ok(Explained {
-        drift: drift.status(&causes, mode, rules),
-        warning: if mode == Mode::Normal {
-            drift.warning()
-        } else {
-            None
-        },
-        causes: causes.of_changes,
+        drift: analysis.drift.status(&analysis.causes, plan.options.mode, rules),
+        recurring: analysis.recurrence.status(rules),
+        causes: analysis.causes.of_changes,
         created,
+        warnings,
         losses,
         baseline,
     })
 }
 
-/// The stored baseline. If this Workspace takes over the state from another one, that former owner is added.
-fn earlier_baseline(session: &RunSession, stored: &Recovered) -> Baseline {
-    let mut baseline = StateRecord::read(stored).baseline;
-    if let Some(owner) = session.former_owner(stored) {
-        baseline.add_former_owner(&session.workspace.namespace, owner);
+impl Hypothetical {
+    async fn plan(planner: Planner<'_>, created: &Created, scope: &DriftScope<'_>) -> Self {
+        // `defer_lock` is set for a drift check or a requested plan with the inputs of a completed plan, so the
+        // configuration has not changed. (It is also set for a first plan, which has no drift.) If such a plan only
+        // restores stored values, it is a correction, and no hypothetical plan has to prove that.
+        let is_known_correction = planner.params.defer_lock && scope.only_restores_values();
+        // If an object is missing, the plan also shows what depends on it, and which provider inputs are merely renewed.
+        let is_needed = scope.affects_plan() && (!is_known_correction || !created.plan.vanished().is_empty());
+        if !is_needed {
+            return Self::default();
+        }
+
+        let Ok(second) = planner.hypothetical(&scope.known).await else {
+            return Self::default();
+        };
+        Self {
+            renewed: provider_inputs::renewed(&created.provider_inputs, &second.provider_inputs),
+            plan: Some(second.plan),
+            is_evidence: !is_known_correction,
+        }
     }
-    baseline
+
+    fn evidence(&self) -> CauseEvidence<'_> {
+        match &self.plan {
+            Some(plan) if self.is_evidence => CauseEvidence::Hypothetical(plan),
+            _ => CauseEvidence::Dependencies,
+        }
+    }
 }
 
-/// Whether the working directory has a new path, and the configuration may have values that contain it.
-fn has_moved_directory(
-    session: &RunSession,
-    created: &Created,
-    stored: &Recovered,
-    earlier: &Baseline,
-) -> bool {
-    let workspace = &session.workspace;
-    let has_other_directory = earlier.has_other_directory(&workspace.namespace, &workspace.name)
-        || leaves_format_1_directory(session, created, stored);
-    has_other_directory && created.bundle.may_use_absolute_paths()
+/// Whether the last apply may not have succeeded. A status that was lost does not show how it ended.
+fn is_retry(session: &RunSession, stored: &Recovered) -> bool {
+    let history = &session.history;
+    history.has_unfinished_apply || (history.last_applied.is_none() && stored.begun.is_some())
 }
 
-/// Whether the plan moves objects out of a working directory with an old kind of name.
-///
-/// The releases that stored plans in format 1 named the directory after a hash of the selected source files. An upgrade
-/// of Ashlar can select other files, and so change the directory without any edit by a user.
-fn leaves_format_1_directory(session: &RunSession, created: &Created, stored: &Recovered) -> bool {
-    let uid = &session.workspace.uid;
-    if !lost_files::removes_format_1_path(&created.plan, uid) {
-        return false;
+/// The generated values that the plan splits. Only a plan that writes a value partly needs a second opening.
+async fn find_splits<'c>(planner: Planner<'_>, created: &'c Created) -> Vec<split_values::Split<'c>> {
+    let possible = split_values::find(&created.shared_values, None);
+    if possible.is_empty() || !created.plan.wants_approval() {
+        return Vec::new();
     }
-    let current = session.workdir_name(&created.bundle, &stored.state);
-    count_format_1_names(uid, &current.to_string_lossy()) == 0
+
+    match planner.hypothetical(&[]).await {
+        Ok(second) => split_values::find(&created.shared_values, Some(&second.shared_values)),
+        Err(_) => possible,
+    }
 }
 
 /// The deletions that may result from a lost file, or from a working directory that has moved.
 fn lost_deletions(
     created: &Created,
     scope: &DriftScope<'_>,
-    hypothetical: Option<&Plan>,
+    evidence: &CauseEvidence<'_>,
     has_moved: bool,
 ) -> BTreeSet<String> {
     let files = lost_files::Files {
@@ -282,109 +314,11 @@ fn lost_deletions(
     // The hypothetical plan does not refresh, so it shows what would be planned if no file were missing. That does not
     // hold if the state already records an object as missing, which is known drift without attributes.
     let has_recorded_loss = scope.known.iter().any(|known| known.attributes.is_empty());
-    let with_files = if has_recorded_loss { None } else { hypothetical };
+    let with_files = match evidence {
+        CauseEvidence::Hypothetical(plan) if !has_recorded_loss => Some(*plan),
+        _ => None,
+    };
     lost_files::deletions(&created.plan, &scope.reverted, with_files, &files)
-}
-
-fn moved_directory() -> Diag {
-    Diag::warning(
-        "The working directory has moved",
-        "The state comes from an earlier release or a Workspace with another name, so path.cwd and abspath have new values. \
-         The resulting deletions in this plan need approval.",
-    )
-}
-
-/// Lists in `baseline` the outputs that contain a secret without being sensitive.
-fn withhold_outputs(
-    baseline: &mut Baseline,
-    created: &Created,
-    params: &PlanParams,
-    stored: &Recovered,
-    earlier: &Baseline,
-) -> Result<(), RunError> {
-    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
-    let guard = OutputGuard {
-        exposure: created.exposure.as_ref(),
-        plan: &created.plan,
-        unmarked: &|| providers::of_run(&created.provider_arguments, inputs, &created.plan),
-        earlier: (&stored.state, earlier),
-    };
-
-    let refreshed = created.plan.state_to_save();
-    baseline.set_withheld(guard.withheld(refreshed.as_ref().unwrap_or(&stored.state)));
-    Ok(())
-}
-
-/// The earlier baseline, updated with the plan's facts about the configuration, the source and the working directory.
-fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) -> Baseline {
-    let plan = &created.plan;
-    let mut baseline = earlier.clone();
-    if let Some(tree) = &created.tree
-        && !created.is_from_last_applied
-    {
-        baseline.protected = protected_resource(tree, resources(plan));
-        baseline.destroy_settings = destroy_settings::of_planned(tree);
-    }
-
-    // A later minimal refresh compares its providers' arguments with these.
-    baseline.provider_arguments.clear();
-    baseline.argument_changes = None;
-    if session.settings.plan.minimal_refresh && created.has_tested_inputs() && plan.vanished().is_empty() {
-        baseline.provider_arguments.clone_from(&created.argument_hashes);
-        baseline.argument_changes = minimal::count_argument_changes(created, earlier);
-    }
-
-    // Record whether the source is a Flux artifact, because deletions after a switch to Flux need approval. A plan from
-    // Flux that defers changes does not show all deletions yet, so it does not record the switch.
-    let is_from_flux = session.history.is_from_flux;
-    if plan.options.mode == Mode::Normal && (!is_from_flux || plan.deferred.is_empty()) {
-        let is_limited = !plan.options.selection.is_whole();
-        baseline.set_source(is_from_flux, is_limited.then(|| limits(&session.settings.plan)));
-    }
-
-    if plan.is_complete() && plan.options.mode != Mode::RefreshOnly {
-        baseline.former_directory = None;
-        baseline.forgotten_drift = None;
-
-        // An empty plan shows that the files that were lost have no effect.
-        let has_obsolete_files =
-            created.completeness == Completeness::Lost || baseline.files.as_deref() == Some(UNFINISHED);
-        if has_obsolete_files && !plan.wants_approval() {
-            baseline.files = None;
-        }
-    }
-    baseline
-}
-
-/// The resources in the prior state and in the changes of a plan.
-fn resources(plan: &Plan) -> impl Iterator<Item = ConfigResource> {
-    let planned = plan.changes.iter().map(|change| &change.address.resource);
-    let all = plan.prior_state.resources.keys().chain(planned);
-    all.map(|address| address.config())
-}
-
-/// A plan that reverts neither what `always` selects nor the attributes in `drift`.
-fn preserving(always: &Preserved, drift: &[Drifted]) -> Variant {
-    let changed = drift.iter().filter(|drifted| !drifted.attributes.is_empty());
-    let preserved = Preserved {
-        rules: always.rules.clone(),
-        instances: changed
-            .map(|drifted| (drifted.address.to_string(), drifted.attributes.clone()))
-            .collect(),
-    };
-    Variant {
-        preserved,
-        ..Variant::default()
-    }
-}
-
-/// The variant for the hypothetical plan. It does not refresh, so it finds no new drift. It also does not revert the
-/// `known` drift, which is already in the state.
-fn without_refresh(always: &Preserved, known: &[Drifted]) -> Variant {
-    Variant {
-        is_hypothetical: true,
-        ..preserving(always, known)
-    }
 }
 
 /// The changes that are held because of state edits.
@@ -398,8 +332,8 @@ fn edited_changes(session: &RunSession) -> ChangeSet {
     edited
 }
 
-/// Turns a plan that only reverts ignored drift into one that changes and saves nothing.
-fn discard_changes(plan: &mut Plan) {
+/// Turns a plan that has only ignored changes into one that changes nothing.
+fn discard_changes(plan: &mut Plan, analysis: &mut Analysis) {
     for change in &mut plan.changes {
         change.action = Action::NoOp;
         change.reason = None;
@@ -408,5 +342,21 @@ fn discard_changes(plan: &mut Plan) {
     plan.outputs.clear();
     plan.invocations.clear();
     plan.steps.clear();
-    plan.prior_state = plan.previous_state.clone();
+
+    // The refreshed state is not saved, except for the objects whose failed update the refresh has examined.
+    let refreshed = std::mem::replace(&mut plan.prior_state, plan.previous_state.clone());
+    for (address, deposed, stored) in plan.previous_state.objects() {
+        if stored.has_unconfirmed_update()
+            && let Some(resource) = refreshed.resources.get(&address.resource)
+            && let Some(object) = refreshed.object(&address, deposed)
+        {
+            let provider = resource.provider_of(&address.key);
+            plan.prior_state
+                .set(&address, deposed, &provider, Some(object.clone()));
+        }
+    }
+
+    analysis.drift.ignored.clear();
+    analysis.causes.of_changes.clear();
+    analysis.recurrence = Recurrence::default();
 }

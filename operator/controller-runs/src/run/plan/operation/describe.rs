@@ -93,6 +93,7 @@ pub(super) fn status(
         },
         diff: None,
         drift: None,
+        recurring: None,
         rules: None,
         changes: listed.collect(),
         truncated: changes.len() > MAX_CHANGES,

@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, str::FromStr};
 
 use ashlar_addr::{Mode, ResourceInstance, Target};
 use ashlar_api::{OperationSpec, OperationType};
-use ashlar_controller_model::reporting::message::format_errors;
+use ashlar_controller_model::{reporting::message::format_errors, states::state_record::StateRecord};
 use ashlar_state::{State, edit, instances, object_id};
 use ashlar_store::Recovered;
 
@@ -47,7 +47,7 @@ pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) ->
 
     let changes = match (spec.ty, source) {
         (_, Source::Imported(source)) => {
-            let address = import_address(spec, stored)?;
+            let address: ResourceInstance = parse("address", &spec.address)?;
             let resource = source.resources.get(&address.resource);
             let (resource, object) = resource.zip(source.current(&address)).ok_or_else(|| {
                 format!("The provider returned no object for {address}. Check the import ID.")
@@ -108,17 +108,27 @@ pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) ->
 }
 
 /// Checks the address of an import before any provider starts.
-pub(super) fn import_address(spec: &OperationSpec, stored: &Recovered) -> Result<ResourceInstance, String> {
+pub(super) fn import_address(
+    spec: &OperationSpec,
+    stored: &Recovered,
+    has_unfinished_apply: bool,
+) -> Result<ResourceInstance, String> {
     let address: ResourceInstance = parse("address", &spec.address)?;
     if spec.ty == OperationType::Resolve {
         uncertain(stored, &address.to_string())?;
     }
 
+    // The state keeps the record of a missing object until an apply has recreated it.
+    let is_kept_record = has_unfinished_apply
+        && StateRecord::read(stored)
+            .baseline
+            .was_missing(&address.to_string());
+
     if address.resource.resource.mode != Mode::Managed {
         Err(format!(
             "{address} is not a managed resource, so nothing can be imported into it."
         ))
-    } else if stored.state.current(&address).is_some() {
+    } else if stored.state.current(&address).is_some() && !is_kept_record {
         Err(format!(
             "{address} is already in the state. To import another object, remove it from the state first."
         ))

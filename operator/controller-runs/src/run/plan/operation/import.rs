@@ -55,7 +55,13 @@ pub(super) async fn read(
         )),
         ..Variant::default()
     };
-    let created = create(session, &locked.slot, &locked.stored, params, variant).await;
+
+    // An import can replace the record of a missing object, and the engine imports only into a vacant address.
+    let mut stored = locked.stored.clone();
+    if let Some(resource) = locked.stored.state.resources.get(&address.resource) {
+        stored.state.set(address, None, &resource.provider, None);
+    }
+    let created = create(session, &locked.slot, &stored, params, variant).await;
     let mut created = created.map_err(|error| Error::of_read(session, error))?;
 
     // Reduce the plan to the import, because the Operation applies nothing else.

@@ -85,7 +85,13 @@ async fn plan(
     let mut warnings = Vec::new();
     let source = match (&params.import, &params.backend) {
         (Some(import), _) => {
-            let address = edit::import_address(&operation.spec, stored).map_err(Error::Invalid)?;
+            let address = edit::import_address(&operation.spec, stored, session.history.has_unfinished_apply)
+                .map_err(Error::Invalid)?;
+            if stored.state.current(&address).is_some() {
+                warnings.push(format!(
+                    "The import replaces the record of {address}, whose object was missing."
+                ));
+            }
             let id = operation.spec.import_id.as_deref().unwrap_or_default();
             let imported = import::read(session, locked, import, &address, id).await?;
             import_report = Some((imported.evaluation, imported.diff));

@@ -211,7 +211,7 @@ async fn report(
 
     let mut warnings = stored.warnings.clone();
     warnings.extend(notices);
-    warnings.extend(explained.warning);
+    warnings.extend(explained.warnings);
     warnings.extend(plan_warnings(plan));
     warnings.extend(created.diags.clone());
 

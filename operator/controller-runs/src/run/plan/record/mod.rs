@@ -71,7 +71,8 @@ pub(super) async fn record(
         mut created,
         causes,
         drift,
-        warning,
+        recurring,
+        warnings: explanations,
         losses,
         baseline,
     } = explained;
@@ -125,6 +126,9 @@ pub(super) async fn record(
             inputs: applied_inputs,
             restored: created.restored,
             exposure: created.exposure,
+            is_recurring: recurring
+                .as_ref()
+                .is_some_and(|recurring| recurring.covers(drift.as_ref())),
         };
         stored_plan::save(
             session,
@@ -149,7 +153,7 @@ pub(super) async fn record(
     let settings = &session.settings;
     let mut warnings = stored.warnings.clone();
     warnings.extend(backend.warning.clone());
-    warnings.extend(warning);
+    warnings.extend(explanations);
     warnings.extend(identified.warnings);
     warnings.extend(unmatched_rules(&plan, &settings.ignored_drift));
     let is_current = matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting;
@@ -168,6 +172,7 @@ pub(super) async fn record(
         (has_changes && is_bound).then(|| binding::references(inputs, &session.env.keys));
     status.minimal_refresh = created.minimal_since.is_some();
     status.drift = if has_changes { drift } else { None };
+    status.recurring = recurring;
     add_causes(&mut status, &plan, &causes);
 
     let mut contents = changes::contents(session, &plan, &stored.state, &losses, created.minimal_since);

@@ -8,7 +8,7 @@ use ashlar_config::Tree;
 use ashlar_controller_model::reporting::message::Redactor;
 use ashlar_diag::Style;
 use ashlar_plan::{
-    Mode, Plan, Schemas,
+    Change, Mode, Plan, Schemas,
     show::{is_visible, plan_json},
     text::render_with_config,
 };
@@ -16,6 +16,7 @@ use serde_json::{Value as Json, json};
 
 use super::stored_change;
 use crate::run::plan::{
+    explain::renewals::is_renewal,
     masking::{
         json::{elements, masked_json},
         secret_copies::mark_secret_copies,
@@ -50,8 +51,11 @@ pub(crate) fn render(
     let text = render_with_config(&plan, config, schemas, Style::Plain);
 
     plan.changes.retain(is_visible);
+    let renewals = plan.changes.iter().filter(|change| is_renewal(change, schemas));
+    let renewals = renewals.map(Change::subject).collect();
     Rendered {
-        text: text.trim_start_matches('\n').to_owned() + &describe_causes(causes, plan.options.mode),
+        text: text.trim_start_matches('\n').to_owned()
+            + &describe_causes(causes, &renewals, plan.options.mode),
         json: document(&plan, schemas, causes, Audience::Reviewers),
     }
 }
@@ -155,14 +159,24 @@ fn add_causes(plan: &mut Json, causes: &BTreeMap<String, ChangeCause>) {
 
 /// The section about the causes of the changes, which is appended to the plan's text. It lists addresses only if there
 /// is more than one cause.
-fn describe_causes(causes: &BTreeMap<String, ChangeCause>, mode: Mode) -> String {
+fn describe_causes(
+    causes: &BTreeMap<String, ChangeCause>,
+    renewals: &BTreeSet<String>,
+    mode: Mode,
+) -> String {
     let mut by_cause = BTreeMap::<_, Vec<_>>::new();
     for (address, cause) in causes {
-        by_cause.entry(cause).or_default().push(address.as_str());
+        let is_renewal =
+            matches!(cause, ChangeCause::Drift | ChangeCause::Missing) && renewals.contains(address);
+        by_cause
+            .entry((cause, is_renewal))
+            .or_default()
+            .push(address.as_str());
     }
 
-    let sections = by_cause.iter().map(|(cause, addresses)| {
+    let sections = by_cause.iter().map(|((cause, is_renewal), addresses)| {
         let cause = match cause {
+            _ if *is_renewal => "a renewal that the provider asks for",
             ChangeCause::Configuration => "the configuration, its variables or its data sources",
             ChangeCause::Drift => "drift",
             ChangeCause::Missing => "a missing object",
@@ -190,11 +204,11 @@ mod tests {
     fn only_a_destroy_plan_names_a_request_to_destroy_as_its_cause() {
         let causes = BTreeMap::from([("random_pet.name".to_owned(), ChangeCause::Request)]);
         assert_eq!(
-            describe_causes(&causes, Mode::Destroy),
+            describe_causes(&causes, &BTreeSet::new(), Mode::Destroy),
             "\nAll changes are caused by a request to destroy the Workspace's resources.\n"
         );
         assert_eq!(
-            describe_causes(&causes, Mode::Normal),
+            describe_causes(&causes, &BTreeSet::new(), Mode::Normal),
             "\nAll changes are caused by a tainted object, or a request to replace an object.\n"
         );
     }

@@ -8,7 +8,9 @@ use std::collections::BTreeSet;
 use ashlar_api::{ChangeSet, Hold, Reason};
 use ashlar_controller_model::{
     changes::{
-        change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
+        change_set::{
+            self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH, UPDATE,
+        },
         moves::{bounded, follow_changes},
     },
     run::result::PlanContents,
@@ -21,11 +23,16 @@ use super::moves;
 use crate::run::context::session::RunSession;
 
 /// The addresses whose changes may not be intended.
+#[derive(Default)]
 pub(crate) struct Losses {
     /// The objects that the refresh did not find, possibly because their provider uses the wrong account.
     pub(crate) objects: BTreeSet<String>,
     /// The deletions that may result from a file that the operator lost, or from a moved working directory.
     pub(crate) deletions: BTreeSet<String>,
+    /// The existing objects that are destroyed only because another object is missing.
+    pub(crate) following_missing: BTreeSet<String>,
+    /// The objects to which a retry or a drift correction writes a generated value that their partners do not get.
+    pub(crate) splitting_values: BTreeSet<String>,
 }
 
 /// Describes `plan` for the gate. If the plan skipped the refresh of some objects, `minimal_since` is the time of the
@@ -59,6 +66,11 @@ pub(crate) fn contents(
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
         dropped_objects: dropped_objects(&session.history.record.holds, stored),
         lost_files: change_set::bounded(&planned(&[DELETE], &losses.deletions), MAX_BYTES),
+        following_missing: change_set::bounded(&planned(&[DELETE], &losses.following_missing), MAX_BYTES),
+        splitting_values: change_set::bounded(
+            &planned(&[CREATE, UPDATE], &losses.splitting_values),
+            MAX_BYTES,
+        ),
         is_backend_changed: None,
         moves: bounded(moves),
         is_exhaustive: plan.options.refresh

@@ -89,6 +89,7 @@ pub(super) fn plan_status(
         minimal_refresh: false,
         diff: None,
         drift: None,
+        recurring: None,
         rules: None,
         cause: None,
         warnings: Vec::new(),

@@ -13,7 +13,7 @@
 //!    must stay comparable with those of earlier releases.
 //! 2. **The digest covers what the apply uses.** See [`super::stored_plan`].
 //! 3. **The apply renews and compares.** The engine reads data sources into separate tables, so that new values reach only
-//!    providers. [`crate::run::preflight`] compares each block before its provider is configured.
+//!    providers. `apply::preflight` compares each block before its provider is configured.
 //!
 //! `facts` divides a block's arguments into hashed settings, `bind` chooses the rule for each, and `settings` has the
 //! stored result and its comparisons.

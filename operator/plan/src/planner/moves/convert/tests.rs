@@ -173,7 +173,7 @@ fn response(id: Value, secret: Option<&str>, identity: Option<Value>) -> Provide
 fn request_describes_the_stored_object() {
     let mut object = stored();
     with_conversion(&object, |conversion| {
-        let request = conversion.request();
+        let request = conversion.request(&object.private);
         assert_eq!(request.source_provider, "x.test/a/kiln");
         assert_eq!(
             (request.source_kind, request.kind, request.version),
@@ -187,7 +187,7 @@ fn request_describes_the_stored_object() {
     });
     object.identity.as_mut().unwrap().json = Arc::default();
     with_conversion(&object, |conversion| {
-        assert_eq!(conversion.request().identity, None)
+        assert_eq!(conversion.request(&object.private).identity, None)
     });
 }
 

@@ -21,7 +21,7 @@ use k8s_openapi::api::core::v1::Secret;
 
 pub use self::retry::Attempt;
 pub(super) use self::retry::Purpose;
-use self::retry::{Need, has_same_objects, need_after_failure};
+use self::retry::{Need, has_same_objects, need_of_repeat};
 use super::state::decode;
 use crate::{
     ArchivedState,
@@ -74,8 +74,8 @@ pub(crate) struct Version<'a> {
     pub(super) state: &'a State,
     pub(super) bytes: &'a [u8],
     pub(super) purpose: Purpose,
-    /// Whether the previous apply failed or was interrupted.
-    pub(super) follows_failure: bool,
+    /// Whether the apply follows a failed one, or only repeats changes that always return.
+    pub(super) may_repeat: bool,
 }
 
 impl History {
@@ -146,7 +146,7 @@ impl History {
         Ok(entries.into_iter().take(limit).map(|entry| entry.state).collect())
     }
 
-    /// Whether `version` must be archived. It always must, unless the previous apply failed. If every retry of a
+    /// Whether `version` must be archived. It always must, unless the apply may repeat the previous one. If every retry of a
     /// failing change added an entry, the history would soon lose the state from before that change.
     async fn needs_entry(&self, version: &Version<'_>, newest: Option<&Entry>) -> bool {
         let Some(newest) = newest else {
@@ -154,11 +154,11 @@ impl History {
         };
         let continues_newest =
             newest.state.lineage == version.state.lineage && newest.state.serial <= version.state.serial;
-        if !version.follows_failure || !continues_newest {
+        if !version.may_repeat || !continues_newest {
             return true;
         }
 
-        match need_after_failure(newest.purpose.as_ref(), &version.purpose) {
+        match need_of_repeat(newest.purpose.as_ref(), &version.purpose) {
             Need::Always => true,
             Need::Never => false,
             Need::IfObjectsDiffer => {

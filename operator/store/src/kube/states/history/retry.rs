@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug)]
 pub struct Attempt {
     pub(crate) change: String,
-    pub(crate) follows_failure: bool,
+    /// Whether the apply may repeat the previous one.
+    pub(crate) may_repeat: bool,
 }
 
 impl Attempt {
@@ -23,7 +24,16 @@ impl Attempt {
     pub fn new(change: String) -> Self {
         Self {
             change,
-            follows_failure: false,
+            may_repeat: false,
+        }
+    }
+
+    /// An apply of changes that return after every apply. Like the retries of one change, consecutive applies of this kind
+    /// share an entry.
+    pub fn recurring() -> Self {
+        Self {
+            change: "recurring".to_owned(),
+            may_repeat: true,
         }
     }
 
@@ -31,7 +41,7 @@ impl Attempt {
     #[must_use]
     pub fn after_failure(self) -> Self {
         Self {
-            follows_failure: true,
+            may_repeat: true,
             ..self
         }
     }
@@ -46,7 +56,7 @@ pub(crate) struct Purpose {
     pub(crate) change: Option<String>,
 }
 
-/// Whether an apply that follows a failed one needs an entry.
+/// Whether an apply that may repeat the previous one needs an entry.
 #[derive(Debug, PartialEq)]
 pub(super) enum Need {
     Always,
@@ -56,8 +66,8 @@ pub(super) enum Need {
     IfObjectsDiffer,
 }
 
-/// Compares an apply that follows a failed one with the purpose of the newest entry.
-pub(super) fn need_after_failure(newest: Option<&Purpose>, next: &Purpose) -> Need {
+/// Compares an apply that may repeat the previous one with the purpose of the newest entry.
+pub(super) fn need_of_repeat(newest: Option<&Purpose>, next: &Purpose) -> Need {
     match newest {
         // The newest entry was written before a state edit or by another Workspace, so it is not the state from before the
         // failed apply.
@@ -105,7 +115,7 @@ mod tests {
             (Some(purpose("uid", None)), Need::Always),
             (Some(purpose("other", Some("a"))), Need::Always),
         ] {
-            let need = need_after_failure(newest.as_ref(), &purpose("uid", Some("a")));
+            let need = need_of_repeat(newest.as_ref(), &purpose("uid", Some("a")));
             assert_eq!(need, expected, "{newest:?}");
         }
     }

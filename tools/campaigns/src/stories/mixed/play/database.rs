@@ -140,10 +140,13 @@ pub(super) fn ids_in_state(secret: &Value) -> Result<Vec<String>> {
         .collect())
 }
 
-/// The reasons of the obstacles that an approval would remove.
+/// The reasons of the obstacles that an approval would remove. For held changes, these are the reasons of the holds.
 pub(super) fn approval_obstacles(status: &Value) -> BTreeSet<String> {
     let obstacles = items(&status["obstacles"]).filter(|obstacle| obstacle["effect"] == "NeedsApproval");
-    obstacles
-        .map(|obstacle| text(&obstacle["reason"]).to_owned())
-        .collect()
+    let reason = |object: &Value| text(&object["reason"]).to_owned();
+    let mut reasons: BTreeSet<_> = obstacles.map(reason).collect();
+    if reasons.remove("ChangesHeld") {
+        reasons.extend(items(&status["holds"]).map(reason));
+    }
+    reasons
 }

@@ -1,6 +1,6 @@
-//! A provider whose first read after a write changes the object, as those of the legacy SDK do.
+//! A provider in memory, whose objects a [`Backend`] reads and writes.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use ashlar_diag::Diags;
 use ashlar_port::{
@@ -10,26 +10,38 @@ use ashlar_port::{
     UpgradeRequest,
 };
 use ashlar_value::{
-    Type, Value, json,
+    Path, Type, Value, json,
     schema::{Attribute, AttributeType, Block, ProviderSchema, Schema},
 };
 use async_trait::async_trait;
 use parking_lot::Mutex;
 
-#[derive(Default)]
-pub(super) struct Remote {
-    /// The names of the objects that were read, and `close` for each closed ephemeral resource.
-    pub(super) calls: Vec<String>,
-    pub(super) starts: usize,
-    pub(super) schema_version: i64,
-    /// The attribute that has changed remotely, by the name of its object. `None` means that the object is missing.
-    pub(super) drift: BTreeMap<String, Option<&'static str>>,
+/// The behavior of the resource type `f_box`.
+pub(in crate::tests) trait Backend: Send + 'static {
+    /// The names of its optional string arguments. It also has the computed attribute `status`.
+    const ARGUMENTS: &[&str];
+
+    fn read(&mut self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject>;
+
+    fn apply(&mut self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject>;
+
+    fn requires_replace(&self, _request: &PlanRequest<'_>) -> Vec<Path> {
+        Vec::new()
+    }
+
+    fn schema_version(&self) -> i64 {
+        0
+    }
+
+    fn provider_started(&mut self) {}
+
+    fn ephemeral_closed(&mut self) {}
 }
 
-#[derive(Clone, Default)]
-pub(super) struct FakeProvider(pub(super) Arc<Mutex<Remote>>);
+#[derive(Default)]
+pub(in crate::tests) struct FakeProvider<B>(pub(in crate::tests) Arc<Mutex<B>>);
 
-fn block() -> Block {
+pub(in crate::tests) fn block<B: Backend>() -> Block {
     let attribute = |name: &str| {
         let attribute = Attribute {
             ty: AttributeType::Plain(Type::String),
@@ -43,8 +55,10 @@ fn block() -> Block {
         (Arc::<str>::from(name), attribute)
     };
     Block {
-        attributes: ["name", "input", "size", "status"]
-            .into_iter()
+        attributes: B::ARGUMENTS
+            .iter()
+            .copied()
+            .chain(["status"])
             .map(attribute)
             .collect(),
         ..Block::default()
@@ -52,24 +66,24 @@ fn block() -> Block {
 }
 
 #[async_trait]
-impl Providers for FakeProvider {
+impl<B: Backend> Providers for FakeProvider<B> {
     async fn schema(&self, _: &ashlar_addr::Provider) -> Result<Arc<ProviderSchema>, Diags> {
         Provider::schema(self).await
     }
 
     async fn start(&self, _: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
-        self.0.lock().starts += 1;
-        Ok(Arc::new(self.clone()))
+        self.0.lock().provider_started();
+        Ok(Arc::new(Self(self.0.clone())))
     }
 }
 
 #[async_trait]
-impl Provider for FakeProvider {
+impl<B: Backend> Provider for FakeProvider<B> {
     async fn schema(&self) -> Result<Arc<ProviderSchema>, Diags> {
-        let version = self.0.lock().schema_version;
+        let version = self.0.lock().schema_version();
         let schema = || Schema {
             version,
-            block: block(),
+            block: block::<B>(),
             ..Schema::default()
         };
         Ok(Arc::new(ProviderSchema {
@@ -77,35 +91,19 @@ impl Provider for FakeProvider {
             resources: [("f_box".into(), schema())].into(),
             data_sources: [("f_box".into(), schema())].into(),
             ephemeral_resources: [("f_box".into(), schema())].into(),
-            actions: [("f_box".into(), block())].into(),
+            actions: [("f_box".into(), block::<B>())].into(),
             ..ProviderSchema::default()
         }))
     }
 
     async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
-        let mut attributes = request.current.as_entries().unwrap().clone();
-        let name = attributes["name"].as_str().unwrap().to_string();
-        attributes.insert("status".into(), Value::string(""));
-        let drift = self.0.lock().drift.get(&name).copied();
-        if let Some(Some(attribute)) = drift {
-            attributes.insert(attribute.into(), Value::string("drifted"));
-        }
-        self.0.lock().calls.push(name);
-        ProviderResponse::ok(RefreshedObject {
-            state: Some(match drift {
-                Some(None) => Value::null(block().ty()),
-                _ => Value::object_of(attributes),
-            }),
-            private: b"read".to_vec(),
-            identity: None,
-            deferred: None,
-        })
+        self.0.lock().read(request)
     }
 
     async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
         ProviderResponse::ok(PlannedObject {
             state: Some(request.proposed.clone()),
-            requires_replace: Vec::new(),
+            requires_replace: self.0.lock().requires_replace(&request),
             private: request.private.to_vec(),
             identity: None,
             legacy_type_system: true,
@@ -114,16 +112,11 @@ impl Provider for FakeProvider {
     }
 
     async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {
-        ProviderResponse::ok(AppliedObject {
-            state: Some(request.planned.clone()),
-            private: Vec::new(),
-            identity: None,
-            legacy_type_system: true,
-        })
+        self.0.lock().apply(request)
     }
 
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        ProviderResponse::ok(json::decode(request.json, &block().ty()).ok())
+        ProviderResponse::ok(json::decode(request.json, &block::<B>().ty()).ok())
     }
 
     async fn import(
@@ -133,7 +126,7 @@ impl Provider for FakeProvider {
         let object = br#"{"name": "imported", "input": null, "size": null, "status": null}"#;
         let imported = ImportedObject {
             kind: request.kind.to_owned(),
-            state: json::decode(object, &block().ty()).ok(),
+            state: json::decode(object, &block::<B>().ty()).ok(),
             private: Vec::new(),
             identity: None,
         };
@@ -157,7 +150,7 @@ impl Provider for FakeProvider {
     }
 
     async fn close_ephemeral(&self, _: &str, _: &[u8]) -> Vec<ProviderDiag> {
-        self.0.lock().calls.push("close".to_owned());
+        self.0.lock().ephemeral_closed();
         Vec::new()
     }
 

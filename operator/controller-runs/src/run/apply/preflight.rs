@@ -5,7 +5,7 @@
 //!
 //! A *block* is a provider configuration, or a data source or ephemeral resource that supplies a provider's arguments.
 //! Each block is compared with the plan before its provider is configured. The approval is consumed as late as
-//! possible: after all preparation that can precede the first change. [`super::stored::bound_arguments`] describes the
+//! possible: after all preparation that can precede the first change. [`crate::run::stored::bound_arguments`] describes the
 //! whole design.
 
 use std::{
@@ -18,11 +18,12 @@ use ashlar_controller_model::states::state_record::StateRecord;
 use ashlar_diag::{Diag, Diags};
 use ashlar_provenance::{Block, BlockArguments};
 use ashlar_runner::Preflight;
+use ashlar_store::kube::Attempt;
 use ashlar_value::Value;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 
-use super::{
+use crate::run::{
     context::{hooks::RunHooks, session::RunSession},
     lock::LockedState,
     stored::bound_arguments::{BoundDestinations, list},
@@ -34,15 +35,15 @@ pub(super) struct ApplyStart<'a> {
     pub(super) locked: &'a LockedState,
     pub(super) digest: &'a str,
     /// Identifies what is applied. It is the same for all retries of an apply; see [`LockedState::begin`].
-    pub(super) change: String,
+    pub(super) attempt: Attempt,
     pub(super) record: &'a StateRecord,
 }
 
 impl ApplyStart<'_> {
     pub(super) async fn begin(&self) -> Result<(), Diags> {
-        let change = Some(self.change.clone());
+        let attempt = Some(self.attempt.clone());
         self.locked
-            .begin(self.session, self.digest, change, self.record)
+            .begin(self.session, self.digest, attempt, self.record)
             .await
     }
 }

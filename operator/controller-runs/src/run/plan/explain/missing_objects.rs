@@ -1,0 +1,154 @@
+//! Examines what a plan does because objects are missing. Pure.
+//!
+//! Some providers report an object as missing during an outage. Recreating it then fails without harm. Its dependents,
+//! however, would be replaced first, so those deletions need approval.
+
+use std::collections::BTreeSet;
+
+use ashlar_addr::{ConfigResource, Mode};
+use ashlar_controller_model::{reporting::message::join_truncated, states::baseline::Baseline};
+use ashlar_diag::Diag;
+use ashlar_plan::{Action, Change, Drifted, Plan, Reason, is_within};
+use ashlar_value::PathStep;
+
+use super::known_drift::current_changes;
+
+const MAX_LIST_BYTES: usize = 250;
+
+/// The existing objects that `plan` destroys only because another object is missing. Local providers are exempt on both
+/// sides: they have no outages, and their objects are cheap to replace.
+///
+/// `drift` is the drift that the plan reverts, and `hypothetical` is the plan without it. If there is no such plan, every
+/// deletion that depends on a missing object counts.
+pub(super) fn following_deletions(
+    plan: &Plan,
+    drift: &[Drifted],
+    hypothetical: Option<&Plan>,
+) -> BTreeSet<String> {
+    let missing = plan.drift.iter().filter(|drift| {
+        drift.action == Action::Delete
+            && drift.address.resource.resource.mode == Mode::Managed
+            && !drift.provider.provider.is_local()
+    });
+    let missing: BTreeSet<ConfigResource> = missing.map(|drift| drift.address.resource.config()).collect();
+    if missing.is_empty() {
+        return BTreeSet::new();
+    }
+
+    let without_drift = hypothetical.map(current_changes).unwrap_or_default();
+    let deletions = current_changes(plan).into_values().filter(|change| {
+        let is_destroyed_anyway = without_drift
+            .get(&change.address)
+            .is_some_and(|other| other.action.destroys());
+        change.action.destroys()
+            && !change.provider.provider.is_local()
+            && change.dependencies.iter().any(|used| missing.contains(used))
+            && !is_destroyed_anyway
+            && !has_own_reason(change, drift)
+    });
+    deletions.map(|change| change.address.to_string()).collect()
+}
+
+/// Whether a user has asked for the replacement, or the object's own drift forces it.
+fn has_own_reason(change: &Change, drift: &[Drifted]) -> bool {
+    if matches!(
+        change.reason,
+        Some(Reason::ReplaceBecauseTainted | Reason::ReplaceByRequest)
+    ) {
+        return true;
+    }
+
+    let drifted = drift.iter().filter(|drifted| drifted.address == change.address);
+    let mut drifted = drifted.flat_map(|drifted| &drifted.attributes);
+    drifted.any(|drifted| {
+        change.replace_paths.iter().any(|path| {
+            let is_known = path
+                .apply(&change.after)
+                .is_ok_and(|value| value.is_wholly_known());
+            is_known && matches!(path.0.first(), Some(PathStep::Attr(name)) if is_within(drifted, name))
+        })
+    })
+}
+
+/// Warns about the objects that are still missing after a failed attempt to recreate them.
+pub(super) fn repeated_creation(plan: &Plan, earlier: &Baseline) -> Option<Diag> {
+    let missing = plan
+        .drift
+        .iter()
+        .filter(|drift| drift.action == Action::Delete && !drift.provider.provider.is_local());
+    let mut addresses: Vec<_> = missing.map(|drift| drift.address.to_string()).collect();
+    addresses.retain(|address| earlier.was_missing(address));
+
+    let detail = format!(
+        "The last apply did not recreate {}. If the object exists under another ID, adopt it with `kubectl ashlar import \
+         WORKSPACE ADDRESS ID`.",
+        join_truncated(&addresses, ", ", MAX_LIST_BYTES)
+    );
+    (!addresses.is_empty()).then(|| Diag::warning("An object is still missing", detail))
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_addr::{Provider, ResourceInstance};
+    use ashlar_plan::Options;
+    use ashlar_state::State;
+
+    use super::*;
+    use crate::run::plan::explain::{drift::tests::plan_without_changes, known_drift::tests::update};
+
+    /// Each address has the form `PROVIDER_TYPE.NAME`.
+    fn change(address: &str, action: Action, dependencies: &[&str]) -> Change {
+        let instance = |address: &str| address.parse::<ResourceInstance>().unwrap();
+        let mut change = update(r#"{"action": []}"#, r#"{"action": []}"#);
+        change.provider.provider = Provider::implied(address.split('_').next().unwrap());
+        Change {
+            address: instance(address),
+            action,
+            dependencies: dependencies
+                .iter()
+                .map(|address| instance(address).resource.config())
+                .collect(),
+            ..change
+        }
+    }
+
+    fn plan(changes: Vec<Change>) -> Plan {
+        Plan {
+            changes,
+            drift: ["kiln_pot.gone", "time_rotating.due"]
+                .map(|address| change(address, Action::Delete, &[]))
+                .into(),
+            ..plan_without_changes(Options::default(), State::default())
+        }
+    }
+
+    #[test]
+    fn only_the_deletions_that_a_missing_remote_object_causes_are_found() {
+        let (gone, replace) = (&["kiln_pot.gone"], Action::DeleteThenCreate);
+        let edited = change("kiln_pot.edited", replace, gone);
+        let real = plan(vec![
+            change("kiln_pot.counted[1]", Action::Delete, gone),
+            edited.clone(),
+            change("kiln_pot.rotated", replace, &["time_rotating.due"]),
+            change("kiln_pot.swapped", Action::CreateThenDelete, gone),
+            Change {
+                reason: Some(Reason::ReplaceBecauseTainted),
+                ..change("kiln_pot.tainted", replace, gone)
+            },
+            change("kiln_pot.unrelated", replace, &[]),
+            change("kiln_pot.updated", Action::Update, gone),
+            change("local_file.copy", replace, gone),
+        ]);
+        let without_drift = plan(vec![edited]);
+        let found = |hypothetical| Vec::from_iter(following_deletions(&real, &[], hypothetical)).join(" ");
+
+        assert_eq!(
+            found(Some(&without_drift)),
+            "kiln_pot.counted[1] kiln_pot.swapped"
+        );
+        assert_eq!(
+            found(None),
+            "kiln_pot.counted[1] kiln_pot.edited kiln_pot.swapped"
+        );
+    }
+}

@@ -1,0 +1,169 @@
+//! Describes a planned change by the attributes that could make it return. Pure.
+
+use std::collections::BTreeSet;
+
+use ashlar_config::Tree;
+use ashlar_plan::{Action, Change, OutputChange, Plan, Schemas, digest::keyed_hash, values_at};
+use ashlar_value::{Value, schema::Attribute};
+
+use crate::run::plan::explain::attributes::{attribute_at, is_read_only, schema_of};
+
+/// An update or a replacement that does not revert drift, or the change of an output.
+pub(super) struct Candidate<'p> {
+    pub(super) target: Target<'p>,
+    /// The arguments whose new values are unknown until the apply.
+    pub(super) unknown: BTreeSet<String>,
+    /// The arguments that get a known new value.
+    pub(super) known: BTreeSet<String>,
+    /// The changed attributes that the provider computes.
+    pub(super) computed: BTreeSet<String>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Target<'p> {
+    Resource(&'p Change),
+    Output(&'p str, &'p OutputChange),
+}
+
+impl<'p> Candidate<'p> {
+    /// `drifted` has the attributes that the change only returns to their stored values.
+    pub(super) fn of_change(
+        change: &'p Change,
+        drifted: Option<&BTreeSet<String>>,
+        schemas: &Schemas,
+        tree: Option<&Tree>,
+    ) -> Self {
+        let mut candidate = Self::new(Target::Resource(change));
+        let block = schema_of(change, schemas);
+        let config = tree.and_then(|tree| tree.resource(&change.address.resource.config()));
+        let is_configured = |path: &str| {
+            let mut attributes = config.iter().flat_map(|config| &config.body.decoded().attributes);
+            attributes.any(|attribute| &*attribute.name.name == path)
+        };
+
+        for path in change.changed_paths(schemas) {
+            if drifted.is_some_and(|drifted| drifted.contains(&path)) {
+                continue;
+            }
+            let attribute = block.and_then(|block| attribute_at(block, &path));
+            let is_unknown = values_at(&change.after, &path)
+                .iter()
+                .any(|(_, leaf)| !leaf.is_known());
+            let may_be_computed = |attribute: &Attribute| attribute.computed && !is_configured(&path);
+
+            if attribute.is_some_and(is_read_only) || (is_unknown && attribute.is_some_and(may_be_computed)) {
+                candidate.computed.insert(path);
+            } else {
+                candidate.add_argument(path, &change.before, &change.after);
+            }
+        }
+        candidate
+    }
+
+    pub(super) fn of_output(name: &'p str, change: &'p OutputChange) -> Self {
+        let mut candidate = Self::new(Target::Output(name, change));
+        candidate.add_argument(String::new(), &change.before, &change.after);
+        candidate
+    }
+
+    fn new(target: Target<'p>) -> Self {
+        Self {
+            target,
+            unknown: BTreeSet::new(),
+            known: BTreeSet::new(),
+            computed: BTreeSet::new(),
+        }
+    }
+
+    /// An argument is both known and unknown if, for example, one tag has a timestamp and another one changes too.
+    fn add_argument(&mut self, path: String, before: &Value, after: &Value) {
+        let (known, unknown): (Vec<_>, Vec<_>) = values_at(after, &path)
+            .into_iter()
+            .partition(|(_, leaf)| leaf.is_known());
+        let mut previous = values_at(before, &path);
+        previous.retain(|(position, _)| !unknown.iter().any(|(parent, _)| position.starts_with(parent)));
+
+        if unknown.is_empty() || previous != known {
+            self.known.insert(path.clone());
+        }
+        if !unknown.is_empty() {
+            self.unknown.insert(path);
+        }
+    }
+
+    /// The address, or `output.NAME`.
+    pub(super) fn name(&self) -> String {
+        match self.target {
+            Target::Resource(change) => change.address.to_string(),
+            Target::Output(name, _) => format!("output.{name}"),
+        }
+    }
+
+    /// The attributes that cause the change.
+    pub(super) fn attributes(&self) -> BTreeSet<String> {
+        let arguments = &self.known | &self.unknown;
+        if arguments.is_empty() {
+            self.computed.clone()
+        } else {
+            arguments
+        }
+    }
+
+    /// Whether the provider plans an update although no argument changes. A replacement without one is a renewal.
+    pub(super) fn is_update_without_arguments(&self) -> bool {
+        let is_update = matches!(self.target, Target::Resource(change) if change.action == Action::Update);
+        is_update && self.known.is_empty() && self.unknown.is_empty()
+    }
+
+    /// Describes the change without its values.
+    pub(super) fn describe_attributes(&self) -> String {
+        format!("{} {:?}", self.name(), self.attributes())
+    }
+
+    /// Describes the change with hashes of its known new values.
+    pub(super) fn describe_values(&self, key: &[u8]) -> String {
+        let after = match self.target {
+            Target::Resource(change) => &change.after,
+            Target::Output(_, change) => &change.after,
+        };
+        format!(
+            "{} = {}",
+            self.describe_attributes(),
+            hash_values(after, &self.known, key)
+        )
+    }
+
+    /// Whether each argument with a known new value has yet another value in the plan `later`.
+    pub(super) fn differs_in(&self, later: &Plan) -> bool {
+        let (after, other) = match self.target {
+            Target::Resource(change) => {
+                let object = (&change.address, None);
+                let index = later
+                    .changes
+                    .binary_search_by_key(&object, |other| (&other.address, other.deposed));
+                (&change.after, index.ok().map(|index| &later.changes[index].after))
+            }
+            Target::Output(name, change) => {
+                (&change.after, later.outputs.get(name).map(|other| &other.after))
+            }
+        };
+        other.is_some_and(|other| {
+            let differs = |path: &String| known_values(after, path) != known_values(other, path);
+            self.known.iter().all(differs)
+        })
+    }
+}
+
+fn known_values(object: &Value, path: &str) -> Vec<(String, Value)> {
+    let mut values = values_at(object, path);
+    values.retain(|(_, leaf)| leaf.is_known());
+    values
+}
+
+/// Keyed hashes of the known values at `paths`.
+pub(super) fn hash_values(object: &Value, paths: &BTreeSet<String>, key: &[u8]) -> String {
+    let values = paths.iter().flat_map(|path| known_values(object, path));
+    values
+        .map(|(position, leaf)| position + &keyed_hash(key, &leaf))
+        .collect()
+}
