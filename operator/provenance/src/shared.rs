@@ -42,6 +42,8 @@ pub struct Delivery {
     pub hash: String,
     /// Whether the apply sends the argument to the remote object.
     pub is_written: bool,
+    /// Whether the recipient's change is deferred to a later plan.
+    pub is_deferred: bool,
 }
 
 /// The recipients of each instance of an ephemeral resource that has several.
@@ -155,6 +157,8 @@ impl Ephemerals {
         let mut shared = SharedValues::new();
         for connection in &self.connections {
             for (address, is_written) in connection.instances(plan) {
+                let mut deferred = plan.deferred.iter();
+                let is_deferred = deferred.any(|deferred| deferred.change.address == address);
                 let recipient = Recipient {
                     address,
                     argument: connection.argument.clone(),
@@ -162,7 +166,14 @@ impl Ephemerals {
                 for (source, used) in self.sources(connection, &recipient) {
                     let hash = keyed_hash(key, &used);
                     let recipients = shared.entry(source.clone()).or_default();
-                    recipients.insert(recipient.clone(), Delivery { hash, is_written });
+                    recipients.insert(
+                        recipient.clone(),
+                        Delivery {
+                            hash,
+                            is_written,
+                            is_deferred,
+                        },
+                    );
                 }
             }
         }
@@ -232,10 +243,10 @@ impl Connection {
         instances
     }
 
-    /// Whether the change writes the argument. If the argument has no version, every update does.
+    /// Whether the change writes the argument. An update does so only if it changes the argument's version.
     fn is_written_by(&self, change: &Change) -> bool {
         match (change.action, &self.version) {
-            (Action::NoOp, _) => false,
+            (Action::NoOp, _) | (Action::Update, None) => false,
             (Action::Update, Some(version)) => {
                 values_at(&change.before, version) != values_at(&change.after, version)
             }

@@ -1,9 +1,13 @@
 //! One ephemeral password that two resources write.
 
 use anyhow::Result;
+use ashlar_e2e::{Bench, Namespace, Operator};
 use serde_json::json;
 
-use crate::workspaces::unattended::{Unattended, assert_warning, holds, pots, ready, role};
+use crate::{
+    kiln::{self, NAME},
+    workspaces::unattended::{Unattended, assert_warning, holds, pots, ready, role},
+};
 
 /// The roles `NAME-server` and `NAME-client` share a password, and have these versions of it.
 fn pair(name: &str, versions: [u32; 2]) -> String {
@@ -104,5 +108,34 @@ fn each_instance_of_an_ephemeral_resource_is_a_separate_value() -> Result<()> {
         [r#"GeneratedValueSplit: create kilnv5_role.client["ben"]"#]
     );
     assert_warning(&workspace, r#"but not to kilnv5_role.server["ben"].password_wo."#);
+    Ok(())
+}
+
+#[test]
+fn the_approval_of_an_interrupted_apply_does_not_cover_a_split() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "remainder")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let world = &namespace.world;
+    let client = "name = \"made-client\"";
+    let module = pair("made", [1, 1]).replace(
+        client,
+        &format!("{client}\n  depends_on = [kilnv5_role.made-server]"),
+    );
+    namespace.apply(&kiln::workspace(&namespace, &module, json!({"timeout": "10s"})))?;
+
+    let whole = namespace.pending(NAME, "")?;
+    world.block("create", "made-server")?;
+    namespace.approve(NAME, &whole)?;
+    world.wait_blocked("create", "made-server")?;
+    namespace.wait_reason(NAME, "Stopping")?;
+    world.release()?;
+
+    namespace.pending(NAME, &whole)?;
+    let workspace = namespace.workspace(NAME)?;
+    assert_eq!(
+        holds(&workspace),
+        ["GeneratedValueSplit: create kilnv5_role.made-client"]
+    );
+    assert_eq!(world.ids("kilnv5_role")?, ["made-server"]);
     Ok(())
 }

@@ -78,7 +78,7 @@ data "kiln_login" "registry" {{ name = "registry" }}
 resource "terraform_data" "token" {{ input = data.kiln_login.registry.password }}
 resource "terraform_data" "time" {{ input = plantimestamp() }}
 data "local_file" "image" {{ filename = {image:?} }}
-resource "terraform_data" "server" {{ input = data.local_file.image.content }}"#
+resource "terraform_data" "server" {{ input = [data.local_file.image.content, plantimestamp()] }}"#
     ))?;
 
     let workspace = app.reconcile()?;
@@ -90,6 +90,25 @@ resource "terraform_data" "server" {{ input = data.local_file.image.content }}"#
 
     std::fs::write(&image, "second")?;
     assert_eq!(ready(&app.reconcile()?), "Applied");
+    Ok(())
+}
+
+#[test]
+fn an_output_that_follows_a_refreshed_attribute_is_stored_under_report() -> Result<()> {
+    let module = pots("a") + "output \"revision\" { value = kiln_pot.a.revision }";
+    let app = Unattended::start(
+        "refreshed",
+        &module,
+        json!({"driftDetection": {"mode": "Report"}}),
+    )?;
+
+    app.drift("pot-a-1", "revision", json!(7))?;
+    let workspace = app.reconcile()?;
+    assert_eq!(output(&workspace, "revision")?, 7);
+    assert!(
+        workspace["status"]["plan"]["recurring"].is_null(),
+        "{workspace:#}"
+    );
     Ok(())
 }
 

@@ -13,11 +13,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ashlar_addr::ResourceInstance;
 use ashlar_api::PlanSettings;
+use ashlar_plan::digest::keyed_bytes;
+use ashlar_state::Object;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::states::{recent_changes::RecentChanges, withheld::Withheld};
+use crate::{
+    hash::canonical,
+    states::{recent_changes::RecentChanges, withheld::Withheld},
+};
+
+/// Keeps [`Baseline::kept_records`] below 10 KiB.
+pub const MAX_KEPT_RECORDS: usize = 500;
 
 /// The size limit of [`Baseline::drift`], which shares an annotation with the rest of the state record.
 const MAX_DRIFT_BYTES: usize = 64 << 10;
@@ -93,6 +102,15 @@ pub struct Baseline {
     /// `None` if an earlier release stored the baseline.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recent_changes: Option<RecentChanges>,
+    /// The [`record_hash`] of each missing object. The state keeps such a record until the object is recreated.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub kept_records: BTreeSet<String>,
+}
+
+/// Identifies the record of an object. `key` is the Workspace's hash key.
+pub fn record_hash(address: &ResourceInstance, object: &Object, key: &[u8]) -> String {
+    let record = canonical([(address.to_string().as_bytes(), &*object.attributes)]);
+    format!("{:.16}", keyed_bytes(key, &record))
 }
 
 /// A hash of the settings that keep a plan from reading or changing some objects: its targets, its exclusions and
@@ -160,12 +178,9 @@ impl Baseline {
         self.suspected.retain(|name| self.withheld.contains_key(name));
     }
 
-    /// Whether the object at `address` was missing when the last apply began. If the state still has an object there, it
-    /// is the record that was kept in case its creation failed.
-    pub fn was_missing(&self, address: &str) -> bool {
-        self.drift
-            .get(address)
-            .is_some_and(|paths| paths.contains_key(""))
+    /// Whether `object` was missing when the last apply began, and has not been replaced since.
+    pub fn is_kept_record(&self, address: &ResourceInstance, object: &Object, key: &[u8]) -> bool {
+        self.kept_records.contains(&record_hash(address, object, key))
     }
 
     /// Drops the drift that exceeds the size limit, and returns its first address.

@@ -13,11 +13,33 @@ pub const MAX_RECENT_CHANGES: usize = 500;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RecentChanges {
-    /// A keyed hash of the variables and provider versions. The changes count only for a plan with the same hash.
-    pub inputs: String,
+    /// The changes count only for a plan with the same inputs.
+    pub inputs: InputHashes,
+    /// Whether an earlier apply with these inputs is known to have succeeded.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_applied: bool,
     /// The changes, each under a keyed hash of its address, attributes and values.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub changes: BTreeMap<String, Repeats>,
+}
+
+/// Identifies what a plan was created from.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct InputHashes {
+    /// A hash of the files and provider versions. Its key is the state's lineage.
+    pub source: String,
+    /// A hash of the variables, with the Workspace's key.
+    pub variables: String,
+    /// A fingerprint of that key, which differs after a rename or a restore.
+    pub key: String,
+}
+
+impl InputHashes {
+    /// Whether nothing shows that the inputs differ.
+    pub fn may_equal(&self, other: &Self) -> bool {
+        self.source == other.source && (self.variables == other.variables || self.key != other.key)
+    }
 }
 
 /// How often one change was applied.

@@ -5,7 +5,8 @@
 //! A *peer* is a direct or indirect dependency with the same source. One commit can change both Workspaces, so the dependent
 //! waits until its peers are ready at its own revision.
 //!
-//! `readiness` judges one dependency, and `sources` compares the sources of two Workspaces. `dependents` searches in the other direction, for a destroy.
+//! `readiness` judges one dependency, and `sources` compares the sources of two Workspaces. `dependents` searches in
+//! the other direction, for a destroy.
 
 pub mod dependents;
 mod readiness;

@@ -26,6 +26,8 @@ pub(super) struct Server {
     pub(super) is_down: bool,
     /// Whether a read selects the account by its name instead of its ID.
     pub(super) reads_by_name: bool,
+    /// Makes the next read fail.
+    pub(super) drops_read: bool,
     /// Makes the next update fail.
     pub(super) failure: Option<Failure>,
 }
@@ -72,14 +74,18 @@ fn respond(state: Option<Value>, error: Option<&str>) -> ProviderResponse<Applie
         identity: None,
         legacy_type_system: true,
     });
-    response.diags.extend(error.map(|summary| ProviderDiag {
+    response.diags.extend(error.map(diagnostic));
+    response
+}
+
+fn diagnostic(summary: &str) -> ProviderDiag {
+    ProviderDiag {
         severity: Severity::Error,
         summary: summary.to_owned(),
         detail: String::new(),
         path: None,
         fault: None,
-    }));
-    response
+    }
 }
 
 impl Server {
@@ -144,12 +150,16 @@ impl Backend for Server {
             }
             None => Value::null(block::<Self>().ty()),
         };
-        ProviderResponse::ok(RefreshedObject {
+        let mut response = ProviderResponse::ok(RefreshedObject {
             state: Some(state),
             private: request.private.to_vec(),
             identity: None,
             deferred: None,
-        })
+        });
+        if std::mem::take(&mut self.drops_read) {
+            response.diags.push(diagnostic("Cannot read"));
+        }
+        response
     }
 
     fn apply(&mut self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {

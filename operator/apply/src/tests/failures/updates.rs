@@ -137,6 +137,21 @@ fn a_rename_to_a_name_that_is_taken_never_adopts_the_other_object() {
 }
 
 #[test]
+fn a_failed_read_does_not_lead_to_the_object_that_has_the_new_name() {
+    let edit = module(["b", "1", "old"]);
+    let mut stack = Stack::applied(&module(FIRST));
+    stack.server().accounts.extend(accounts(["b", "1", "foreign"]));
+    stack.server().failure = Some(Failure {
+        writes: 0,
+        response: Response::PlannedWithNewId,
+    });
+    assert!(!stack.converge(&edit));
+
+    stack.server().drops_read = true;
+    assert_eq!(actions(&stack.planned(&edit)), [Action::Update]);
+}
+
+#[test]
 fn an_object_is_destroyed_under_the_name_that_it_really_has() {
     for (failure, mode) in failures().flat_map(|failure| [(failure, Mode::Destroy), (failure, Mode::Normal)])
     {

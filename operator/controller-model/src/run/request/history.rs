@@ -1,6 +1,7 @@
 //! What a run must know about the Workspace's earlier runs.
 
 use ashlar_api::{StateStatus, WorkspaceStatus};
+use ashlar_store::Recovered;
 use serde::{Deserialize, Serialize};
 
 use crate::states::{state_conflict, state_record::StateRecord};
@@ -63,6 +64,11 @@ pub fn last_applied(status: &WorkspaceStatus) -> Option<String> {
 }
 
 impl History {
+    /// Whether the last apply to `stored` may not have succeeded. A status that was lost does not show how it ended.
+    pub fn may_have_unfinished_apply(&self, stored: &Recovered) -> bool {
+        self.has_unfinished_apply || (self.last_applied.is_none() && stored.begun.is_some())
+    }
+
     /// The digest of the last plan that was really applied (`status.lastAppliedPlan`). It is never the fallback plan.
     pub fn applied_plan(&self) -> Option<&String> {
         if self.has_only_fallback {

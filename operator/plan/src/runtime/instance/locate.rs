@@ -3,7 +3,8 @@
 //! The stored object is no reliable guide after such an update. For example, a provider can return the new name as the
 //! ID although its transaction was rolled back. It can also return the old name after it has renamed the object. So each
 //! *version* of the object is tried: the one before the update, the one that the provider returned, and the one that the
-//! update was to produce. If the ID contains the old name, it is also tried with the new name in that place.
+//! update was to produce. If a computed attribute such as the ID contains the old name, it is also tried with the new
+//! name in that place.
 //!
 //! A provider that cannot read an attribute, such as a password, returns the value that the request had. A *probe*
 //! detects this: it reads the object again with another value in that attribute.
@@ -15,7 +16,10 @@ use ashlar_diag::Diags;
 use ashlar_port::Provider;
 use ashlar_state::{Object, UnconfirmedUpdate};
 use ashlar_syntax::Body;
-use ashlar_value::{Value, schema::Schema};
+use ashlar_value::{
+    Value,
+    schema::{Block, Schema},
+};
 
 use super::{DecodedObject, refresh::refresh, stored::read_stored};
 use crate::{model::unmarked, runtime::Engine};
@@ -76,21 +80,26 @@ pub async fn object_exists(
 
 impl Versions {
     /// The versions that a rename may have produced without returning its new ID.
-    fn renamed(&self) -> Vec<DecodedObject> {
+    fn renamed(&self, block: &Block) -> Vec<DecodedObject> {
         let text = |object: &DecodedObject, name: &str| Some(object.value.attr(name)?.as_str()?.to_string());
-        let Some(id) = text(&self.before, "id") else {
-            return Vec::new();
-        };
+        let computed = block.attributes.iter();
+        let computed =
+            computed.filter(|(name, attribute)| attribute.computed && !self.changed.contains(name));
+        let ids: Vec<_> = computed
+            .filter_map(|(name, _)| Some((name, text(&self.before, name)?)))
+            .collect();
 
         let mut versions = Vec::new();
         for name in &self.changed {
             let (Some(old), Some(new)) = (text(&self.before, name), text(&self.attempted, name)) else {
                 continue;
             };
-            for id in replacements(&id, &old, &new) {
-                let mut attributes = select(&self.attempted.value, [name]);
-                attributes.insert("id".into(), Value::string(id));
-                versions.push(with_attributes(&self.before, attributes));
+            for (id_name, id) in &ids {
+                for id in replacements(id, &old, &new) {
+                    let mut attributes = select(&self.attempted.value, [name]);
+                    attributes.insert(Arc::clone(id_name), Value::string(id));
+                    versions.push(with_attributes(&self.before, attributes));
+                }
             }
         }
         versions
@@ -145,7 +154,13 @@ impl Reader<'_, '_> {
         } = versions;
         let has_returned_other = !is_same_version(before, returned);
 
-        let original = self.read(before).await;
+        let mut original = self.read(before).await;
+        // Some providers report a missing object as an error. That is the explanation only if the error lasts although
+        // the server answers another read.
+        if original.is_err() && has_returned_other {
+            self.read(returned).await?;
+            original = self.read(before).await;
+        }
         let is_settled = match &original {
             // If the whole update took effect, the response may have had values that no read returns.
             Ok(Some(found)) => {
@@ -171,7 +186,7 @@ impl Reader<'_, '_> {
         }
 
         // These IDs are guesses, so an error says nothing about the object.
-        for version in versions.renamed() {
+        for version in versions.renamed(&self.schema.block) {
             if let Ok(Some(found)) = self.read(&version).await {
                 return Ok(Some(found));
             }

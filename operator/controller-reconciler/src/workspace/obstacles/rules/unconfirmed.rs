@@ -7,7 +7,7 @@ use ashlar_api::{Mode, PlanKind, Reason, Remover};
 use ashlar_controller_model::reporting::message::join_truncated;
 
 use crate::workspace::{
-    observation::{Observation, task::Task},
+    observation::{Correction, Observation, task::Task},
     obstacles::obstacle::{Obstacle, Poll, Stops},
 };
 
@@ -27,9 +27,11 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         return Vec::new();
     }
 
-    // A pending plan repeats the update, so a user needs the remedy only if that apply has failed.
+    // A pending plan repeats or confirms the update, so a user needs the remedy only if that apply has failed. A plan that
+    // leaves the Workspace ready has confirmed it, unless it omits some resources.
     let stops = match (observed.pending_plan(), &observed.failure) {
         (None, _) => Stops::Readiness,
+        (Some(plan), None) if plan.partial && observed.correction == Correction::Withheld => Stops::Readiness,
         (Some(_), Some(_)) => Stops::Nothing,
         (Some(_), None) => return Vec::new(),
     };

@@ -5,32 +5,53 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_addr::{ConfigResource, Mode};
-use ashlar_controller_model::{reporting::message::join_truncated, states::baseline::Baseline};
+use ashlar_addr::ConfigResource;
+use ashlar_controller_model::{
+    reporting::message::join_truncated,
+    states::baseline::{Baseline, MAX_KEPT_RECORDS, record_hash},
+};
 use ashlar_diag::Diag;
-use ashlar_plan::{Action, Change, Drifted, Plan, Reason, is_within};
+use ashlar_plan::{Change, Drifted, MissingObject, Plan, Reason, is_within};
 use ashlar_value::PathStep;
 
 use super::known_drift::current_changes;
+use crate::run::plan::engine::Created;
 
 const MAX_LIST_BYTES: usize = 250;
 
-/// The existing objects that `plan` destroys only because another object is missing. Local providers are exempt on both
-/// sides: they have no outages, and their objects are cheap to replace.
+/// The missing objects of providers that have a server.
+pub(super) fn of_plan(created: &Created) -> Vec<MissingObject> {
+    let tree = created.tree.as_ref();
+    tree.map_or_else(Vec::new, |tree| ashlar_plan::missing_objects(&created.plan, tree))
+}
+
+pub(super) fn resources(missing: &[MissingObject]) -> BTreeSet<ConfigResource> {
+    missing
+        .iter()
+        .map(|missing| missing.address.resource.config())
+        .collect()
+}
+
+/// The value of `Baseline::kept_records`.
+pub(super) fn kept_records(missing: &[MissingObject], key: &[u8]) -> BTreeSet<String> {
+    let current = missing.iter().filter(|missing| missing.deposed.is_none());
+    current
+        .take(MAX_KEPT_RECORDS)
+        .map(|missing| record_hash(&missing.address, &missing.object, key))
+        .collect()
+}
+
+/// The existing objects that `plan` destroys only because an object of a `missing` resource is missing. The objects of
+/// local providers are exempt, because they are cheap to replace.
 ///
 /// `drift` is the drift that the plan reverts, and `hypothetical` is the plan without it. If there is no such plan, every
 /// deletion that depends on a missing object counts.
 pub(super) fn following_deletions(
     plan: &Plan,
+    missing: &BTreeSet<ConfigResource>,
     drift: &[Drifted],
     hypothetical: Option<&Plan>,
 ) -> BTreeSet<String> {
-    let missing = plan.drift.iter().filter(|drift| {
-        drift.action == Action::Delete
-            && drift.address.resource.resource.mode == Mode::Managed
-            && !drift.provider.provider.is_local()
-    });
-    let missing: BTreeSet<ConfigResource> = missing.map(|drift| drift.address.resource.config()).collect();
     if missing.is_empty() {
         return BTreeSet::new();
     }
@@ -71,13 +92,11 @@ fn has_own_reason(change: &Change, drift: &[Drifted]) -> bool {
 }
 
 /// Warns about the objects that are still missing after a failed attempt to recreate them.
-pub(super) fn repeated_creation(plan: &Plan, earlier: &Baseline) -> Option<Diag> {
-    let missing = plan
-        .drift
+pub(super) fn repeated_creation(missing: &[MissingObject], earlier: &Baseline, key: &[u8]) -> Option<Diag> {
+    let kept = missing
         .iter()
-        .filter(|drift| drift.action == Action::Delete && !drift.provider.provider.is_local());
-    let mut addresses: Vec<_> = missing.map(|drift| drift.address.to_string()).collect();
-    addresses.retain(|address| earlier.was_missing(address));
+        .filter(|missing| earlier.is_kept_record(&missing.address, &missing.object, key));
+    let addresses: Vec<_> = kept.map(|missing| missing.address.to_string()).collect();
 
     let detail = format!(
         "The last apply did not recreate {}. If the object exists under another ID, adopt it with `kubectl ashlar import \
@@ -90,7 +109,7 @@ pub(super) fn repeated_creation(plan: &Plan, earlier: &Baseline) -> Option<Diag>
 #[cfg(test)]
 mod tests {
     use ashlar_addr::{Provider, ResourceInstance};
-    use ashlar_plan::Options;
+    use ashlar_plan::{Action, Options};
     use ashlar_state::State;
 
     use super::*;
@@ -115,9 +134,6 @@ mod tests {
     fn plan(changes: Vec<Change>) -> Plan {
         Plan {
             changes,
-            drift: ["kiln_pot.gone", "time_rotating.due"]
-                .map(|address| change(address, Action::Delete, &[]))
-                .into(),
             ..plan_without_changes(Options::default(), State::default())
         }
     }
@@ -139,8 +155,10 @@ mod tests {
             change("kiln_pot.updated", Action::Update, gone),
             change("local_file.copy", replace, gone),
         ]);
+        let missing = edited.dependencies.iter().cloned().collect();
         let without_drift = plan(vec![edited]);
-        let found = |hypothetical| Vec::from_iter(following_deletions(&real, &[], hypothetical)).join(" ");
+        let found =
+            |hypothetical| Vec::from_iter(following_deletions(&real, &missing, &[], hypothetical)).join(" ");
 
         assert_eq!(
             found(Some(&without_drift)),

@@ -63,7 +63,7 @@ use self::{
     planner::Planner,
     recurring::{
         Recurrence,
-        memory::{Memory, Progress},
+        memory::{Memory, Progress, hash_inputs},
     },
 };
 use super::{
@@ -124,7 +124,7 @@ pub(super) async fn explain(
     follow_drift(&mut known, &moves::of_plan(&created.plan));
     let progress = Progress {
         is_unedited: params.is_unedited,
-        has_unfinished_apply: is_retry(session, stored),
+        has_unfinished_apply: session.history.may_have_unfinished_apply(stored),
     };
     let analyzer = Analyzer {
         rules,
@@ -134,7 +134,12 @@ pub(super) async fn explain(
             forgotten: earlier.forgotten_drift.as_deref(),
             key,
         },
-        recent: Memory::new(&created.plan, earlier.recent_changes.as_ref(), progress, key),
+        recent: Memory::new(
+            hash_inputs(&created.plan, &created.bundle, key),
+            earlier.recent_changes.as_ref(),
+            progress,
+            key,
+        ),
     };
 
     let scope = analyzer.scope(&created);
@@ -143,7 +148,7 @@ pub(super) async fn explain(
     let mut later = None;
     let mut analysis = analyzer.analyze(&created, &evidence, None);
     if analysis.recurrence.needs_later_plan {
-        later = planner.later().await.ok().map(|later| later.plan);
+        later = planner.later(&created.plan).await.ok().map(|later| later.plan);
         analysis = analyzer.analyze(&created, &evidence, later.as_ref());
     }
 
@@ -156,12 +161,14 @@ pub(super) async fn explain(
         renewed: hypothetical.renewed.clone(),
         limits: (!created.has_tested_inputs()).then(|| limits(&session.settings.plan)),
     };
+    let missing = missing_objects::of_plan(&created);
     let always_preserved = Preserved::always(rules).rules;
     let mut baseline = Baseline {
         drift: analyzer
             .known_drift
             .after(plan, schemas, analysis.unconfigured.iter(), &always_preserved),
         providers: inputs.verified(&lost_objects::providers_with_objects(plan)),
+        kept_records: missing_objects::kept_records(&missing, key),
         ..baseline::next(session, &created, &earlier)
     };
     // The baseline has a size limit. Drift that is in the state but does not fit into the baseline is *forgotten*.
@@ -217,8 +224,12 @@ pub(super) async fn explain(
     let plan = &created.plan;
     let mut warnings = Vec::new();
     if plan.options.mode == Mode::Normal {
-        losses.following_missing =
-            missing_objects::following_deletions(plan, &analysis.reverted, hypothetical.plan.as_ref());
+        losses.following_missing = missing_objects::following_deletions(
+            plan,
+            &missing_objects::resources(&missing),
+            &analysis.reverted,
+            hypothetical.plan.as_ref(),
+        );
         let splits = find_splits(planner, &created).await;
         losses.splitting_values = split_values::unintended(
             &splits,
@@ -230,7 +241,7 @@ pub(super) async fn explain(
         warnings.extend(analysis.drift.warnings());
         warnings.extend(analysis.recurrence.warnings());
         if progress.has_unfinished_apply {
-            warnings.extend(missing_objects::repeated_creation(plan, &earlier));
+            warnings.extend(missing_objects::repeated_creation(&missing, &earlier, key));
         }
     }
 
@@ -273,12 +284,6 @@ impl Hypothetical {
             _ => CauseEvidence::Dependencies,
         }
     }
-}
-
-/// Whether the last apply may not have succeeded. A status that was lost does not show how it ended.
-fn is_retry(session: &RunSession, stored: &Recovered) -> bool {
-    let history = &session.history;
-    history.has_unfinished_apply || (history.last_applied.is_none() && stored.begun.is_some())
 }
 
 /// The generated values that the plan splits. Only a plan that writes a value partly needs a second opening.

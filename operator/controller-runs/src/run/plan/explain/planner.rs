@@ -6,7 +6,7 @@ use ashlar_controller_model::{
     run::{request::PlanParams, result::RunError},
     states::baseline::Baseline,
 };
-use ashlar_plan::Drifted;
+use ashlar_plan::{Drifted, Plan};
 use ashlar_store::{Recovered, kube::Slot};
 
 use super::minimal;
@@ -63,15 +63,23 @@ impl Planner<'_> {
         self.create(variant).await
     }
 
-    /// A plan without a refresh, in a later second. It shows which values differ in every plan.
-    pub(super) async fn later(self) -> Result<Created, RunError> {
+    /// A plan in a later second, against the objects that `first` has read. It shows which values differ in every plan.
+    pub(super) async fn later(self, first: &Plan) -> Result<Created, RunError> {
         tokio::time::sleep(LATER_PLAN_DELAY).await;
         let variant = Variant {
             is_hypothetical: true,
             knows_time: true,
             ..self.variant(&[])
         };
-        self.create(variant).await
+
+        let mut stored = self.stored.clone();
+        stored.state.clone_from(&first.prior_state);
+        Planner {
+            stored: &stored,
+            ..self
+        }
+        .create(variant)
+        .await
     }
 
     fn variant(self, spared: &[Drifted]) -> Variant {

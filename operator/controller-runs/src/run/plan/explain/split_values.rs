@@ -19,6 +19,8 @@ pub(super) struct Split<'a> {
     source: &'a ResourceInstance,
     written: Vec<&'a Recipient>,
     unwritten: Vec<&'a Recipient>,
+    /// Whether a later plan writes another value to a deferred recipient.
+    is_deferred: bool,
 }
 
 /// The splits among `shared`. `second` has the values of another plan. Without it, every value may be generated.
@@ -34,6 +36,7 @@ pub(super) fn find<'a>(shared: &'a SharedValues, second: Option<&SharedValues>) 
             source,
             written: Vec::new(),
             unwritten: Vec::new(),
+            is_deferred: recipients.values().any(|delivery| delivery.is_deferred),
         };
         for (recipient, delivery) in recipients {
             match delivery.is_written {
@@ -49,21 +52,28 @@ pub(super) fn find<'a>(shared: &'a SharedValues, second: Option<&SharedValues>) 
     splits
 }
 
-/// The addresses whose writes need approval: all of them in a retry, and otherwise those that correct drift.
+/// The addresses whose writes need approval: all of them in a retry or after a deferral, and otherwise those that correct
+/// drift.
 pub(super) fn unintended(
     splits: &[Split<'_>],
     causes: &BTreeMap<String, ChangeCause>,
     is_retry: bool,
 ) -> BTreeSet<String> {
-    let written = splits.iter().flat_map(|split| &split.written);
-    let mut addresses: BTreeSet<_> = written.map(|recipient| recipient.address.to_string()).collect();
-    addresses.retain(|address| {
-        is_retry
-            || matches!(
-                causes.get(address),
-                Some(ChangeCause::Drift | ChangeCause::Missing)
-            )
-    });
+    let is_correction = |address: &String| {
+        matches!(
+            causes.get(address),
+            Some(ChangeCause::Drift | ChangeCause::Missing)
+        )
+    };
+
+    let mut addresses = BTreeSet::new();
+    for split in splits {
+        let written = split
+            .written
+            .iter()
+            .map(|recipient| recipient.address.to_string());
+        addresses.extend(written.filter(|address| is_retry || split.is_deferred || is_correction(address)));
+    }
     addresses
 }
 
@@ -77,7 +87,7 @@ impl Split<'_> {
         };
         let detail = format!(
             "{} returns a new value in every apply. The plan writes it to {}, but not to {}. To write one value to all \
-             of them, increase the *_wo_version argument of each.",
+             of them, increase the *_wo_version argument of each, or replace them together.",
             self.source,
             list(&self.written),
             list(&self.unwritten)

@@ -4,8 +4,8 @@ use std::{collections::BTreeSet, str::FromStr};
 
 use ashlar_addr::{Mode, ResourceInstance, Target};
 use ashlar_api::{OperationSpec, OperationType};
-use ashlar_controller_model::{reporting::message::format_errors, states::state_record::StateRecord};
-use ashlar_state::{State, edit, instances, object_id};
+use ashlar_controller_model::reporting::message::format_errors;
+use ashlar_state::{Object, State, edit, instances, object_id};
 use ashlar_store::Recovered;
 
 /// The origin of the objects that an Operation adds.
@@ -107,28 +107,24 @@ pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) ->
     })
 }
 
-/// Checks the address of an import before any provider starts.
+/// Checks the address of an import before any provider starts. The import may replace the record of a missing object, which
+/// the state keeps until an apply has recreated it.
 pub(super) fn import_address(
     spec: &OperationSpec,
     stored: &Recovered,
-    has_unfinished_apply: bool,
+    is_kept_record: impl Fn(&ResourceInstance, &Object) -> bool,
 ) -> Result<ResourceInstance, String> {
     let address: ResourceInstance = parse("address", &spec.address)?;
     if spec.ty == OperationType::Resolve {
         uncertain(stored, &address.to_string())?;
     }
 
-    // The state keeps the record of a missing object until an apply has recreated it.
-    let is_kept_record = has_unfinished_apply
-        && StateRecord::read(stored)
-            .baseline
-            .was_missing(&address.to_string());
-
+    let current = stored.state.current(&address);
     if address.resource.resource.mode != Mode::Managed {
         Err(format!(
             "{address} is not a managed resource, so nothing can be imported into it."
         ))
-    } else if stored.state.current(&address).is_some() && !is_kept_record {
+    } else if current.is_some_and(|object| !is_kept_record(&address, object)) {
         Err(format!(
             "{address} is already in the state. To import another object, remove it from the state first."
         ))

@@ -16,7 +16,7 @@ use ashlar_controller_model::{
         result::{Outcome, RunError, RunResult},
     },
     sources::bundle::engine_dialect,
-    states::state::plan_basis,
+    states::{state::plan_basis, state_record::StateRecord},
 };
 use ashlar_diag::Diags;
 use ashlar_state::State;
@@ -85,8 +85,12 @@ async fn plan(
     let mut warnings = Vec::new();
     let source = match (&params.import, &params.backend) {
         (Some(import), _) => {
-            let address = edit::import_address(&operation.spec, stored, session.history.has_unfinished_apply)
-                .map_err(Error::Invalid)?;
+            let (baseline, key) = (StateRecord::read(stored).baseline, session.env.keys.hash_key());
+            let address = edit::import_address(&operation.spec, stored, |address, object| {
+                session.history.may_have_unfinished_apply(stored)
+                    && baseline.is_kept_record(address, object, key)
+            })
+            .map_err(Error::Invalid)?;
             if stored.state.current(&address).is_some() {
                 warnings.push(format!(
                     "The import replaces the record of {address}, whose object was missing."

@@ -102,7 +102,10 @@ pub(super) async fn record(
     let mut outputs = None;
     if has_changes {
         let binding = coverage.binding.as_ref();
-        remainder_of = interrupted_plan(session, &created, binding, destinations.as_ref()).await;
+        // The approver of the whole plan did not approve that its remainder writes another generated value.
+        if losses.splitting_values.is_empty() {
+            remainder_of = interrupted_plan(session, &created, binding, destinations.as_ref()).await;
+        }
         let collected = input_changes::collect_applied_inputs(session, inputs, &created);
         review = Some(review::of_plan(session, &digest, &created, &collected).await);
         applied_inputs = Some(collected);

@@ -1,6 +1,6 @@
 //! Describes a planned change by the attributes that could make it return. Pure.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_config::Tree;
 use ashlar_plan::{Action, Change, OutputChange, Plan, Schemas, digest::keyed_hash, values_at};
@@ -115,43 +115,82 @@ impl<'p> Candidate<'p> {
         is_update && self.known.is_empty() && self.unknown.is_empty()
     }
 
-    /// Describes the change without its values.
-    pub(super) fn describe_attributes(&self) -> String {
-        format!("{} {:?}", self.name(), self.attributes())
+    fn before_and_after(&self) -> (&'p Value, &'p Value) {
+        match self.target {
+            Target::Resource(change) => (&change.before, &change.after),
+            Target::Output(_, change) => (&change.before, &change.after),
+        }
+    }
+
+    /// Describes the change with the positions of its known new values, but without those values.
+    pub(super) fn describe_positions(&self) -> String {
+        let (before, after) = self.before_and_after();
+        let [added, removed] = [(after, before), (before, after)].map(|(one, other)| {
+            let leaves = self.known.iter().flat_map(|path| difference(one, other, path));
+            leaves.map(|(position, _)| position).collect::<Vec<_>>()
+        });
+        format!("{} {:?} +{added:?} -{removed:?}", self.name(), self.attributes())
     }
 
     /// Describes the change with hashes of its known new values.
     pub(super) fn describe_values(&self, key: &[u8]) -> String {
-        let after = match self.target {
-            Target::Resource(change) => &change.after,
-            Target::Output(_, change) => &change.after,
-        };
-        format!(
-            "{} = {}",
-            self.describe_attributes(),
-            hash_values(after, &self.known, key)
-        )
+        let hashes = hash_values(self.before_and_after().1, &self.known, key);
+        format!("{} {:?} = {hashes}", self.name(), self.attributes())
     }
 
-    /// Whether each argument with a known new value has yet another value in the plan `later`.
+    /// Whether each known new value is yet another one in the plan `later`.
     pub(super) fn differs_in(&self, later: &Plan) -> bool {
-        let (after, other) = match self.target {
+        let other = match self.target {
             Target::Resource(change) => {
                 let object = (&change.address, None);
                 let index = later
                     .changes
                     .binary_search_by_key(&object, |other| (&other.address, other.deposed));
-                (&change.after, index.ok().map(|index| &later.changes[index].after))
+                index.ok().map(|index| &later.changes[index].after)
             }
-            Target::Output(name, change) => {
-                (&change.after, later.outputs.get(name).map(|other| &other.after))
-            }
+            Target::Output(name, _) => later.outputs.get(name).map(|other| &other.after),
         };
-        other.is_some_and(|other| {
-            let differs = |path: &String| known_values(after, path) != known_values(other, path);
-            self.known.iter().all(differs)
-        })
+        let (before, after) = self.before_and_after();
+        other.is_some_and(|other| self.known.iter().all(|path| varies(before, after, other, path)))
     }
+}
+
+/// Whether every value at `path` that changes from `before` to `after` changes again in `later`. For example, a timestamp
+/// in one tag does not make the change of another tag recur.
+fn varies(before: &Value, after: &Value, later: &Value, path: &str) -> bool {
+    let added = difference(after, before, path);
+    let varying = difference(after, later, path);
+    let unknown = values_at(after, path).len() - known_values(after, path).len();
+
+    !added.is_empty()
+        && added.iter().all(|leaf| varying.contains(leaf))
+        && difference(before, after, path).len() <= added.len() + unknown
+}
+
+/// The known values at `path` that `one` has and `other` lacks. Their positions have no indexes, because a new value can
+/// move within a set.
+fn difference(one: &Value, other: &Value, path: &str) -> Vec<(String, Value)> {
+    let leaves = |object| {
+        let leaves = known_values(object, path).into_iter();
+        leaves.map(|(position, leaf)| (without_indexes(&position), leaf))
+    };
+
+    let mut unmatched = BTreeMap::<_, Vec<_>>::new();
+    for (position, leaf) in leaves(other) {
+        unmatched.entry(position).or_default().push(leaf);
+    }
+    let is_lacking = |(position, leaf): &(String, Value)| {
+        let others = unmatched.entry(position.clone()).or_default();
+        let index = others.iter().position(|other| other == leaf);
+        index.map(|index| others.remove(index)).is_none()
+    };
+    leaves(one).filter(is_lacking).collect()
+}
+
+fn without_indexes(position: &str) -> String {
+    let steps = position.split('[');
+    let steps = steps.map(|step| step.trim_start_matches(|letter: char| letter.is_ascii_digit()));
+    steps.collect::<Vec<_>>().join("[")
 }
 
 fn known_values(object: &Value, path: &str) -> Vec<(String, Value)> {
@@ -166,4 +205,26 @@ pub(super) fn hash_values(object: &Value, paths: &BTreeSet<String>, key: &[u8]) 
     values
         .map(|(position, leaf)| position + &keyed_hash(key, &leaf))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each version is a list of words.
+    fn check(versions: [&str; 3]) -> bool {
+        let [before, after, later] =
+            versions.map(|words| Value::tuple(words.split(' ').map(Value::string).collect()));
+        varies(&before, &after, &later, "")
+    }
+
+    #[test]
+    fn a_varying_value_does_not_hide_another_change() {
+        assert!(check(["t1 old", "t2 old", "t3 old"]));
+        assert!(check(["t1 old", "old t2", "t3 old"]));
+        assert!(!check(["t1 old", "t2 new", "t3 new"]));
+        assert!(!check(["t1 old", "t2", "t3"]));
+        assert!(!check(["t1 old", "t2 old old", "t3 old old"]));
+        assert!(!check(["a b", "b a", "b a"]));
+    }
 }

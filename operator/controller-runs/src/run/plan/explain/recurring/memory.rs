@@ -2,9 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_controller_model::states::recent_changes::{MAX_RECENT_CHANGES, RecentChanges, Repeats};
+use ashlar_controller_model::{
+    hash::canonical,
+    sources::bundle::Bundle,
+    states::recent_changes::{InputHashes, MAX_RECENT_CHANGES, RecentChanges, Repeats},
+};
 use ashlar_plan::{
-    Mode, Plan,
+    Plan,
     digest::{keyed_bytes, keyed_hash},
 };
 
@@ -13,13 +17,13 @@ const MAX_APPLIES: u8 = 2;
 
 /// What earlier applies show about the changes of one plan.
 pub(in crate::run::plan::explain) struct Memory<'a> {
-    /// Whether the source and the variables are those with which the Workspace was last up to date.
+    /// Whether the source and the variables are those of the last apply, as far as they can be compared.
     pub(in crate::run::plan::explain) is_unedited: bool,
-    /// The earlier changes. `None` unless they are known to have had the inputs of this plan.
+    /// The earlier changes. `None` unless the inputs of this plan are known to have been applied successfully.
     earlier: Option<&'a RecentChanges>,
     /// Whether the apply that stored `earlier` has succeeded.
     has_succeeded: bool,
-    inputs: String,
+    inputs: InputHashes,
     key: &'a [u8],
 }
 
@@ -34,19 +38,20 @@ pub(in crate::run::plan::explain) struct Progress {
 
 impl<'a> Memory<'a> {
     pub(in crate::run::plan::explain) fn new(
-        plan: &Plan,
+        inputs: InputHashes,
         stored: Option<&'a RecentChanges>,
         progress: Progress,
         key: &'a [u8],
     ) -> Self {
-        let inputs = hash_inputs(plan, key);
         // The variables include the outputs of dependencies, which `progress` does not cover.
-        let is_unedited = progress.is_unedited
-            && plan.options.mode == Mode::Normal
-            && stored.is_none_or(|stored| stored.inputs == inputs);
+        let is_applied = |stored: &&RecentChanges| {
+            progress.is_unedited
+                && stored.inputs == inputs
+                && (stored.is_applied || !progress.has_unfinished_apply)
+        };
         Self {
-            is_unedited,
-            earlier: stored.filter(|_| is_unedited),
+            is_unedited: stored.map_or(progress.is_unedited, |stored| stored.inputs.may_equal(&inputs)),
+            earlier: stored.filter(is_applied),
             has_succeeded: !progress.has_unfinished_apply,
             inputs,
             key,
@@ -97,6 +102,7 @@ impl<'a> Memory<'a> {
         };
         RecentChanges {
             inputs: self.inputs.clone(),
+            is_applied: self.earlier.is_some(),
             changes: planned
                 .iter()
                 .chain(skipped)
@@ -107,43 +113,46 @@ impl<'a> Memory<'a> {
     }
 }
 
-fn hash_inputs(plan: &Plan, key: &[u8]) -> String {
-    let mut text = String::new();
-    for (name, value) in &plan.variables {
-        text += &format!("{name}={} ", keyed_hash(key, value));
-    }
+/// Hashes the inputs of `plan`, whose files are `bundle`.
+pub(in crate::run::plan::explain) fn hash_inputs(plan: &Plan, bundle: &Bundle, key: &[u8]) -> InputHashes {
+    let mut source = canonical(bundle.parts());
     for pin in &plan.providers {
-        text += &format!("{}={} ", pin.provider, pin.version);
+        source.extend(format!("{}={} ", pin.provider, pin.version).bytes());
     }
-    format!("{:.16}", keyed_bytes(key, text.as_bytes()))
+    let mut variables = String::new();
+    for (name, value) in &plan.variables {
+        variables += &format!("{name}={} ", keyed_hash(key, value));
+    }
+
+    let lineage = plan.previous_state.lineage.as_bytes();
+    InputHashes {
+        source: format!("{:.16}", keyed_bytes(lineage, &source)),
+        variables: format!("{:.16}", keyed_bytes(key, variables.as_bytes())),
+        key: format!("{:.8}", keyed_bytes(key, b"recent changes")),
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use ashlar_plan::Options;
-    use ashlar_state::State;
-    use ashlar_value::Value;
-
     use super::*;
-    use crate::run::plan::explain::drift::tests::plan_without_changes;
 
     /// Replays one plan for each word, and returns what the next plan knows about the change `a`.
     ///
     /// A word lists the changes of its plan. `!` makes its apply fail, `e` is an edit, and `v` is a new variable.
     fn repeats(plans: &str) -> (u8, bool) {
-        let mut plan = plan_without_changes(Options::default(), State::default());
+        let mut inputs = InputHashes::default();
         let (mut stored, mut has_unfinished_apply) = (None, false);
         let mut known = Repeats::default();
 
         for word in plans.split(' ').chain(["-"]) {
             if word.contains('v') {
-                plan.variables.insert("v".into(), Value::dynamic());
+                inputs.variables.push('v');
             }
             let progress = Progress {
                 is_unedited: !word.contains('e'),
                 has_unfinished_apply,
             };
-            let memory = Memory::new(&plan, stored.as_ref(), progress, b"key");
+            let memory = Memory::new(inputs.clone(), stored.as_ref(), progress, b"key");
             known = memory.repeats("a");
 
             let changes = word.matches(['a', 'b']).map(str::to_owned).collect();
@@ -158,7 +167,9 @@ mod tests {
         for (plans, expected) in [
             ("a", (1, true)),
             ("a a a a", (MAX_APPLIES, true)),
-            ("a! a!", (0, true)),
+            ("a! a!", (0, false)),
+            ("a a!", (1, true)),
+            ("a va! a!", (0, false)),
             ("a! a", (1, true)),
             ("a a ea", (1, true)),
             ("a a va", (1, true)),

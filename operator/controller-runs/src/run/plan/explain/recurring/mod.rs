@@ -172,13 +172,13 @@ impl Recurrence {
 
         let of_values = memory.signature(&candidate.describe_values(memory.key()));
         let repeats = memory.repeats(&of_values);
-        let of_attributes = memory.signature(&candidate.describe_attributes());
+        let of_positions = memory.signature(&candidate.describe_positions());
         let varies = !candidate.known.is_empty()
-            && (memory.repeats(&of_attributes).is_in_latest
+            && (memory.repeats(&of_positions).is_in_latest
                 || subject.later.is_some_and(|later| candidate.differs_in(later)));
 
         if varies {
-            self.signatures.insert(of_attributes);
+            self.signatures.insert(of_positions);
             let uses_changed_data = match candidate.target {
                 Target::Resource(change) => {
                     change.dependencies.iter().any(|used| changed_data.contains(used))
@@ -227,6 +227,9 @@ impl Recurrence {
                 once.remove(&change.address);
             }
         }
+        let deposed = subject.plan.changes.iter();
+        let deposed = deposed.filter(|change| change.deposed.is_some() && change.action != Action::NoOp);
+        once.extend(deposed.map(|change| change.address.clone()));
         let changing_once: BTreeSet<_> = once.iter().map(|address| address.resource.config()).collect();
         let changes_objects = subject.plan.changes.iter().any(|change| {
             change.action != Action::NoOp && change.address.resource.resource.mode == ResourceMode::Managed
