@@ -8,13 +8,13 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 const READY: &str = "Ready";
 
-/// The conditions that replace `before`. `health` is the message of a ready object, or its problem.
-pub(crate) fn conditions(
+/// The condition that replaces those in `before`. `health` is the message of a ready object, or its problem.
+pub(crate) fn ready_condition(
     before: &[Condition],
     health: Result<&str, &Problem>,
     generation: Option<i64>,
     now: Timestamp,
-) -> Vec<Condition> {
+) -> Condition {
     let (status, reason, message) = match health {
         Ok(message) => ("True", Reason::Valid, message),
         Err(problem) => ("False", problem.reason, &*problem.message),
@@ -24,7 +24,7 @@ pub(crate) fn conditions(
         .iter()
         .find(|condition| condition.type_ == READY && condition.status == status);
 
-    vec![Condition {
+    Condition {
         type_: READY.to_owned(),
         status: status.to_owned(),
         reason: reason.as_str().to_owned(),
@@ -34,5 +34,5 @@ pub(crate) fn conditions(
             Some(before) => before.last_transition_time.clone(),
             None => status_time(now),
         },
-    }]
+    }
 }

@@ -37,6 +37,7 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
     serve: fn(Task) -> BoxFuture<'static, ()>,
 ) {
     let context = &services.context;
+    let problems = &context.metrics().problems;
     let kind = K::kind(&());
     let mut events = pin!(events);
     let mut shutdown = pin!(shutdown);
@@ -46,11 +47,12 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
     let mut running = BTreeMap::<ObjectKey, Running>::new();
     let mut tasks = FuturesUnordered::new();
     loop {
+        let mut ended = None;
         tokio::select! {
             () = &mut shutdown => break,
             Some(event) = events.next() => objects.observe(event),
             Some(()) = members.next() => {}
-            Some(key) = tasks.next() => drop(running.remove(&key)),
+            Some(key) = tasks.next() => ended = Some(key),
         }
 
         // The version for which this replica should run a task.
@@ -60,6 +62,13 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
                 .owns(&key.namespace, &format!("{kind}/{}", key.name));
             if is_owned { objects.current.get(key) } else { None }
         };
+        if let Some(key) = ended {
+            running.remove(&key);
+            // After an edit, the object's problem remains until the next task has a result.
+            if wanted(&key).is_none() {
+                problems.remove(&key);
+            }
+        }
         for (key, task) in &running {
             if wanted(key) != Some(&task.version) {
                 task.stop.send_replace(true);
@@ -73,6 +82,7 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
                 let (stop, stopped) = watch::channel(false);
                 let task = Task {
                     services: services.clone(),
+                    kind: key.kind.clone(),
                     namespace: key.namespace.clone(),
                     name: key.name.clone(),
                     uid: version.uid.clone(),
@@ -86,12 +96,15 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
 
     // Dropping the senders stops the tasks.
     drop(running);
-    while tasks.next().await.is_some() {}
+    while let Some(key) = tasks.next().await {
+        problems.remove(&key);
+    }
 }
 
 /// Runs a task, and returns its key when it may be started again.
 async fn run(key: ObjectKey, task: Task, serve: fn(Task) -> BoxFuture<'static, ()>) -> ObjectKey {
     let mut stop = task.stop.clone();
+    let services = task.services.clone();
     let span = tracing::info_span!(
         "task",
         kind = key.kind,
@@ -102,8 +115,15 @@ async fn run(key: ObjectKey, task: Task, serve: fn(Task) -> BoxFuture<'static, (
         tracing::error!(%error, object = %key, "a task ended unexpectedly");
     }
 
-    // A task that ended without being stopped is restarted only after a delay.
-    drop(tokio::time::timeout(RESTART_DELAY, stop.wait_for(|is_stopped| *is_stopped)).await);
+    // A task that ended without being stopped has failed, and is restarted only after a delay.
+    let stopped = tokio::time::timeout(RESTART_DELAY, stop.wait_for(|is_stopped| *is_stopped));
+    if stopped.await.is_err() {
+        services
+            .context
+            .metrics()
+            .problems
+            .record_attempt(key.clone(), true);
+    }
     key
 }
 

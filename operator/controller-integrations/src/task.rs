@@ -7,12 +7,14 @@ use std::sync::Arc;
 use ashlar_api::{InputKind, Reason};
 use ashlar_controller_model::{reporting::message::api_error, settings::inputs::ObjectData};
 use ashlar_controller_reconciler::{
-    cluster::{inputs::objects, requests::custom},
+    cluster::{inputs::objects, requests::custom, watches::index::ObjectKey},
     policy::Problem,
     workspace::context::Context,
 };
 use ashlar_controller_runs::executor::preview::PreviewExecutor;
+use ashlar_controller_telemetry::problems::ReportedProblem;
 use ashlar_sources::ApiClient;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{Api, Resource, core::NamespaceResourceScope};
 use serde::de::DeserializeOwned;
 use tokio::sync::watch;
@@ -34,6 +36,7 @@ pub struct Services {
 /// A task serves one generation of one object. If it returns without being stopped, it is started again after a delay.
 pub struct Task {
     pub services: Arc<Services>,
+    pub kind: String,
     pub namespace: String,
     pub name: String,
     pub uid: String,
@@ -53,6 +56,27 @@ impl Task {
     /// Reads a Secret in the task's namespace. `field` is the path of the spec field that names it, for the error message.
     pub(crate) async fn secret(&self, name: &str, field: &str) -> Result<ObjectData, Problem> {
         self.services.secret(&self.namespace, name, field).await
+    }
+
+    /// Reports the object's new `Ready` condition in the metrics.
+    pub(crate) fn report_health(&self, ready: &Condition) {
+        let problem = ashlar_status::Problem::of_integration(ready).map(|problem| ReportedProblem {
+            reason: problem.as_str(),
+            since: ready.last_transition_time.0,
+        });
+        self.context().metrics().problems.set(self.key(), problem);
+    }
+
+    /// Reports in the metrics whether a step of the task has failed. The status cannot show that if its own write fails.
+    pub(crate) fn report_attempt(&self, has_failed: bool) {
+        self.context()
+            .metrics()
+            .problems
+            .record_attempt(self.key(), has_failed);
+    }
+
+    fn key(&self) -> ObjectKey {
+        ObjectKey::new(&self.kind, &self.namespace, &self.name)
     }
 
     /// Waits until the object is edited or deleted, another replica owns it, or the operator shuts down.

@@ -5,6 +5,7 @@
 //! | [`metrics`] | The Prometheus registry, and the metrics of reconciles |
 //! | `runs`, [`queue`] | The metrics of finished runs and approvals, and of runs that wait for a slot |
 //! | `workspaces`, `retained_states` | The gauges of each Workspace, and of states that no Workspace uses |
+//! | [`problems`], [`ongoing`] | The gauge of the problems of all kinds, and when a Workspace's problem and waits began |
 //! | `integrations` | The counters of notifications, previews and Git hosts |
 //! | [`spans`] | The spans that add the Workspace and the run to log lines |
 //! | [`trace`], [`otlp`] | The trace of a run, and its encoding for an OpenTelemetry collector |
@@ -19,8 +20,10 @@
 
 mod integrations;
 pub mod metrics;
+pub mod ongoing;
 pub mod operation;
 pub mod otlp;
+pub mod problems;
 pub mod queue;
 #[cfg(test)]
 mod reference;

@@ -1,4 +1,4 @@
-//! The registry of Prometheus metrics. Labels have fixed values, except for the names of namespaces and Workspaces.
+//! The registry of Prometheus metrics. Labels have fixed values, except for the names of namespaces and objects.
 
 use std::{fmt, sync::Arc, time::Duration};
 
@@ -18,7 +18,8 @@ use prometheus_client::{
 
 use crate::{
     integrations::IntegrationMetrics,
-    queue::QueueMetrics,
+    problems::ProblemGauge,
+    queue::{Lane, QueueMetrics},
     retained_states::RetainedStatesGauge,
     runs::{Label, RunMetrics, result_counters},
     workspaces::WorkspaceGauges,
@@ -34,6 +35,7 @@ pub struct Metrics {
     queue_wait: Family<[Label; 1], Histogram>,
     pub runs: RunMetrics,
     pub integrations: IntegrationMetrics,
+    pub problems: ProblemGauge,
     pub workspaces: WorkspaceGauges,
     pub retained_states: RetainedStatesGauge,
 }
@@ -107,7 +109,9 @@ impl Metrics {
 
         let runs = RunMetrics::register(&mut registry);
         let integrations = IntegrationMetrics::register(&mut registry);
-        let workspaces = WorkspaceGauges::default();
+        let problems = ProblemGauge::default();
+        registry.register_collector(Box::new(problems.clone()));
+        let workspaces = WorkspaceGauges::new(problems.clone());
         registry.register_collector(Box::new(workspaces.clone()));
         let retained_states = RetainedStatesGauge::default();
         registry.register_collector(Box::new(retained_states.clone()));
@@ -115,7 +119,7 @@ impl Metrics {
             registry.register_collector(Box::new(ProviderPool(pool)));
         }
 
-        Self {
+        let metrics = Self {
             registry,
             reconciles,
             reconcile_duration,
@@ -123,9 +127,14 @@ impl Metrics {
             queue_wait,
             runs,
             integrations,
+            problems,
             workspaces,
             retained_states,
+        };
+        for lane in Lane::ALL {
+            metrics.queue(lane);
         }
+        metrics
     }
 
     pub fn record_reconcile(&self, result: ReconcileResult, elapsed: Duration) {
@@ -133,11 +142,12 @@ impl Metrics {
         self.reconcile_duration.observe(elapsed.as_secs_f64());
     }
 
-    /// The metrics of one run queue. `lane` is the value of its label, such as `plan` or `apply`.
-    pub fn queue(&self, lane: &'static str) -> QueueMetrics {
+    /// The metrics of one run queue.
+    pub fn queue(&self, lane: Lane) -> QueueMetrics {
+        let labels = [("lane", lane.label())];
         QueueMetrics {
-            depth: self.queue_depth.get_or_create_owned(&[("lane", lane)]),
-            wait: self.queue_wait.get_or_create_owned(&[("lane", lane)]),
+            depth: self.queue_depth.get_or_create_owned(&labels),
+            wait: self.queue_wait.get_or_create_owned(&labels),
         }
     }
 

@@ -1,13 +1,18 @@
-//! Generates `docs/reference/metrics.md` from the metrics of an operator with one Workspace.
+//! Generates `docs/reference/metrics.md` from the metrics of an operator with one Workspace, and checks the pages to which
+//! alerts link.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{Basis, PlanSummary};
+use ashlar_api::{Basis, PlanSummary, Reason, Workspace, WorkspaceSpec};
 use ashlar_provider::PoolMetrics;
+use ashlar_status::{Health, Problem, ReasonClass};
 use jiff::Timestamp;
 use serde_json::json;
 
-use crate::metrics::Metrics;
+use crate::{
+    metrics::Metrics,
+    problems::{RECONCILE_FAILED, Unwatched},
+};
 
 const INTRODUCTION: &str = "# Metrics
 
@@ -28,9 +33,6 @@ const OPEN_LABELS: [&str; 5] = ["namespace", "name", "type", "status", "version"
 /// samples.
 fn exposition() -> String {
     let metrics = Metrics::default();
-    for lane in ["fetch", "replicate", "plan", "apply"] {
-        metrics.queue(lane);
-    }
     let time = Timestamp::UNIX_EPOCH;
     let status = json!({
         "conditions": [{"type": "Ready", "status": "True", "reason": "", "message": "", "lastTransitionTime": time}],
@@ -39,8 +41,10 @@ fn exposition() -> String {
             "summary": PlanSummary::default(), "basis": Basis::default(),
         },
     });
-    let status = serde_json::from_value(status).unwrap();
-    metrics.workspaces.set("team", "app", false, Some(&status), time);
+    let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+    workspace.metadata.namespace = Some("team".to_owned());
+    workspace.status = Some(serde_json::from_value(status).unwrap());
+    metrics.workspaces.observe(&workspace, time);
     metrics.retained_states.set([("team".to_owned(), 1)].into());
     metrics.encode().unwrap() + &PoolMetrics::default().exposition()
 }
@@ -59,12 +63,15 @@ fn describe_labels(samples: &str) -> String {
     }
     // `le` only names the buckets of a histogram.
     labels.remove("le");
-    let described = labels
-        .into_iter()
-        .map(|(label, values)| match OPEN_LABELS.contains(&label) {
-            true => format!("`{label}`"),
-            false => format!("`{label}` ({})", Vec::from_iter(values).join(", ")),
-        });
+    // The examples have only one of the kinds and reasons of problems.
+    let is_problem = labels.contains_key("kind");
+    let described =
+        labels.into_iter().map(
+            |(label, values)| match is_problem || OPEN_LABELS.contains(&label) {
+                true => format!("`{label}`"),
+                false => format!("`{label}` ({})", Vec::from_iter(values).join(", ")),
+            },
+        );
     Vec::from_iter(described).join(", ")
 }
 
@@ -79,4 +86,38 @@ fn the_reference_page_is_current() {
         page += &format!("| `{name}` | {kind} | {help} | {labels} |\n");
     }
     expect_test::expect_file!["../../../docs/reference/metrics.md"].assert_eq(&page);
+}
+
+// Guards: guarantee every-lasting-problem-has-an-alert
+#[test]
+fn the_link_of_each_problem_leads_to_a_section() {
+    let is_problem = |reason: &Reason| match ReasonClass::of(*reason) {
+        ReasonClass::Informational => false,
+        class => matches!(class.health(), Health::Problem | Health::AwaitingOthers),
+    };
+    let of_ready = Reason::ALL.iter().copied().filter(is_problem);
+    // The reasons of deletions, replicas, Repositories and Notifiers.
+    let others = [
+        Reason::Suspended,
+        Reason::ReplicaPending,
+        Reason::ReplicaUnreachable,
+        Reason::HostUnavailable,
+        Reason::HostRejected,
+        Reason::DeliveryFailed,
+    ];
+    let only_in_metrics = [
+        Problem::Unrecognized.as_str(),
+        RECONCILE_FAILED,
+        Unwatched::Workspaces.reason(),
+        Unwatched::Integrations.reason(),
+    ];
+
+    let page = include_str!("../../../docs/troubleshooting.md");
+    for reason in of_ready.chain(others).map(Reason::as_str).chain(only_in_metrics) {
+        let heading = format!("\n### {reason}\n");
+        assert!(
+            page.contains(&heading),
+            "add a section for {reason} to docs/troubleshooting.md"
+        );
+    }
 }

@@ -2,8 +2,15 @@
 
 use std::{collections::BTreeMap, fmt, sync::Arc};
 
-use ashlar_api::{PlanSummary, Workspace, WorkspaceStatus};
-use ashlar_status::{ReasonClass, StatusView};
+use ashlar_api::{PlanSummary, Reason, Workspace, WorkspaceStatus};
+use ashlar_controller_model::{
+    kubernetes::object_key::ObjectKey,
+    reporting::{
+        bookkeeping::{Bookkeeping, Ongoing, OngoingProblem},
+        time::status_time,
+    },
+};
+use ashlar_status::{Problem, StatusView};
 use jiff::Timestamp;
 use kube::ResourceExt;
 use parking_lot::Mutex;
@@ -11,6 +18,11 @@ use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},
     metrics::{MetricType, gauge::ConstGauge},
+};
+
+use crate::{
+    ongoing,
+    problems::{ProblemGauge, ReportedProblem},
 };
 
 const MAX_CONDITION_TYPE_BYTES: usize = 32;
@@ -42,6 +54,20 @@ const GAUGES: &[Definition] = &[
         samples: |summary, _| single(summary.suspended.into()),
     },
     Definition {
+        name: "ashlar_stalled",
+        help: "1 if the Workspace is stalled, or was stalled and has no result of its new plan yet, otherwise 0.",
+        samples: |summary, _| {
+            single(
+                summary
+                    .ongoing
+                    .problem
+                    .iter()
+                    .any(|problem| problem.is_stalled)
+                    .into(),
+            )
+        },
+    },
+    Definition {
         name: "ashlar_apply_in_progress",
         help: "1 while the Workspace reports an apply, otherwise 0.",
         samples: |summary, _| single(summary.applying.into()),
@@ -58,13 +84,15 @@ const GAUGES: &[Definition] = &[
     },
     Definition {
         name: "ashlar_awaiting_approval_seconds",
-        help: "Time for which the Workspace has awaited approval, or 0.",
-        samples: |summary, now| seconds_since(summary.awaiting_approval_since, now),
+        help: "Time since the pending changes first needed approval, or 0. A new plan does not reset it.",
+        samples: |summary, now| {
+            seconds_since(summary.ongoing.approval_since.as_ref().map(|time| time.0), now)
+        },
     },
     Definition {
         name: "ashlar_lock_wait_seconds",
-        help: "Time for which this replica has waited for a state lock that a CLI holds, or 0.",
-        samples: |summary, now| seconds_since(summary.locked_out_since, now),
+        help: "Time for which the Workspace has waited for a state lock that a CLI holds, or 0.",
+        samples: |summary, now| seconds_since(summary.ongoing.lock_since.as_ref().map(|time| time.0), now),
     },
     Definition {
         name: "ashlar_uncertain_resources",
@@ -98,32 +126,27 @@ struct Summary {
     suspended: bool,
     applying: bool,
     planned: Vec<(&'static str, i64)>,
-    awaiting_approval_since: Option<Timestamp>,
-    locked_out_since: Option<Timestamp>,
+    ongoing: Ongoing,
     uncertain: i64,
     drifted: i64,
     state_bytes: i64,
 }
 
 impl Summary {
-    /// `wait_start` is when the wait for the state lock began. It is used only if the status shows such a wait.
-    fn new(suspended: bool, status: &WorkspaceStatus, wait_start: Timestamp) -> Self {
-        let view = StatusView::of_status(status);
+    fn new(workspace: &Workspace, ongoing: Ongoing) -> Self {
+        let view = StatusView::of(workspace);
+        let status = view.fields();
         let run = status.run.as_ref();
-        let awaits_lock = view.class().is_some_and(ReasonClass::awaits_state_lock);
 
         Self {
             conditions: condition_labels(status),
-            suspended,
+            suspended: workspace.is_suspended(),
             applying: view.is_applying(),
             planned: view
                 .pending_plan()
                 .map(|plan| counts_by_action(&plan.summary))
                 .unwrap_or_default(),
-            awaiting_approval_since: view
-                .approval_request()
-                .map(|request| request.last_transition_time.0),
-            locked_out_since: awaits_lock.then_some(wait_start),
+            ongoing,
             uncertain: run.map_or(0, |run| run.uncertain.len().try_into().unwrap_or(i64::MAX)),
             drifted: view.pending_drift().map_or(0, |drift| drift.count),
             state_bytes: status.state.as_ref().map_or(0, |state| state.bytes),
@@ -160,60 +183,95 @@ fn counts_by_action(changes: &PlanSummary) -> Vec<(&'static str, i64)> {
     ]
 }
 
-/// Summaries by namespace and name.
-type Summaries = BTreeMap<(String, String), Summary>;
+/// The problem that the Workspace's alert should count.
+fn reported_problem(workspace: &Workspace, ongoing: &Ongoing) -> Option<ReportedProblem> {
+    let view = StatusView::of(workspace);
+    let problem = ongoing.problem.as_ref()?;
+
+    // `Ready` does not show a suspension while a run or an Operation continues.
+    let is_silenced = workspace.is_suspended() && !view.is_deleted();
+    (!is_silenced && !ongoing::is_under_first_retry(problem, view)).then(|| ReportedProblem {
+        reason: Problem::parse(&problem.reason).as_str(),
+        since: problem.since.0,
+    })
+}
 
 #[derive(Clone, Debug, Default)]
-pub struct WorkspaceGauges(Arc<Mutex<Summaries>>);
+pub struct WorkspaceGauges {
+    summaries: Arc<Mutex<BTreeMap<ObjectKey, Summary>>>,
+    problems: ProblemGauge,
+}
 
 impl WorkspaceGauges {
-    pub fn observe(&self, workspace: &Workspace, now: Timestamp) {
-        let namespace = workspace.namespace().unwrap_or_default();
-        let name = workspace.name_any();
-        let status = workspace.status.as_ref();
-        self.set(&namespace, &name, workspace.is_suspended(), status, now);
+    pub(crate) fn new(problems: ProblemGauge) -> Self {
+        Self {
+            summaries: Arc::default(),
+            problems,
+        }
     }
 
-    pub fn set(
-        &self,
-        namespace: &str,
-        name: &str,
-        suspended: bool,
-        status: Option<&WorkspaceStatus>,
-        now: Timestamp,
-    ) {
-        let mut summaries = self.0.lock();
-        let summary = summaries.entry(key(namespace, name)).or_default();
-        // The status does not say since when the lock is awaited, so the time of the first observation is carried over.
-        let wait_start = summary.locked_out_since.unwrap_or(now);
-        *summary = Summary::new(
-            suspended,
-            status.unwrap_or(&WorkspaceStatus::default()),
-            wait_start,
-        );
+    pub fn observe(&self, workspace: &Workspace, now: Timestamp) {
+        let key = key(&workspace.namespace().unwrap_or_default(), &workspace.name_any());
+        let view = StatusView::of(workspace);
+        let stored = Bookkeeping::read(view.fields()).ongoing;
+
+        let mut summaries = self.summaries.lock();
+        let summary = summaries.entry(key.clone()).or_default();
+        // An older CRD drops the stored record. This replica's own observations then replace it.
+        let earlier = if stored.is_empty() {
+            &summary.ongoing
+        } else {
+            &stored
+        };
+        let ongoing = ongoing::advance(earlier, view, now);
+
+        self.problems.set(key, reported_problem(workspace, &ongoing));
+        *summary = Summary::new(workspace, ongoing);
     }
 
     /// Reports a Workspace that cannot be decoded as stalled, as its status does.
-    pub fn set_undecodable(&self, namespace: &str, name: &str) {
-        let summary = Summary {
+    pub fn set_undecodable(&self, namespace: &str, name: &str, now: Timestamp) {
+        let reason = Reason::InvalidConfiguration.as_str();
+        let mut summaries = self.summaries.lock();
+        let summary = summaries.entry(key(namespace, name)).or_default();
+        let since = summary
+            .ongoing
+            .problem
+            .take()
+            .map_or(now, |earlier| earlier.since.0);
+
+        *summary = Summary {
             conditions: [("Ready".to_owned(), "False"), ("Stalled".to_owned(), "True")].into(),
             ..Summary::default()
         };
-        self.0.lock().insert(key(namespace, name), summary);
+        summary.ongoing.problem = Some(OngoingProblem {
+            reason: reason.to_owned(),
+            since: status_time(since),
+            is_stalled: true,
+        });
+        self.problems
+            .set(key(namespace, name), Some(ReportedProblem { reason, since }));
+    }
+
+    /// Records whether a reconcile has failed. The status cannot show that.
+    pub fn record_attempt(&self, namespace: &str, name: &str, has_failed: bool) {
+        self.problems.record_attempt(key(namespace, name), has_failed);
     }
 
     pub fn remove(&self, namespace: &str, name: &str) {
-        self.0.lock().remove(&key(namespace, name));
+        let key = key(namespace, name);
+        self.summaries.lock().remove(&key);
+        self.problems.remove(&key);
     }
 }
 
-fn key(namespace: &str, name: &str) -> (String, String) {
-    (namespace.to_owned(), name.to_owned())
+fn key(namespace: &str, name: &str) -> ObjectKey {
+    ObjectKey::new("Workspace", namespace, name)
 }
 
 impl Collector for WorkspaceGauges {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let summaries = self.0.lock();
+        let summaries = self.summaries.lock();
         if summaries.is_empty() {
             return Ok(());
         }
@@ -221,7 +279,7 @@ impl Collector for WorkspaceGauges {
         let now = ashlar_clock::now();
         for gauge in GAUGES {
             let mut family = encoder.encode_descriptor(gauge.name, gauge.help, None, MetricType::Gauge)?;
-            for ((namespace, name), summary) in summaries.iter() {
+            for (ObjectKey { namespace, name, .. }, summary) in summaries.iter() {
                 for (own, value) in (gauge.samples)(summary, now) {
                     let mut labels = vec![("namespace", namespace.as_str()), ("name", name.as_str())];
                     labels.extend(own);
@@ -234,68 +292,4 @@ impl Collector for WorkspaceGauges {
 }
 
 #[cfg(test)]
-mod tests {
-    use serde_json::{Value, json};
-
-    use super::*;
-
-    fn at(second: i64) -> Timestamp {
-        Timestamp::from_second(second).unwrap()
-    }
-
-    fn condition(type_: &str, status: &str, reason: &str) -> Value {
-        json!({"type": type_, "status": status, "reason": reason, "message": "", "lastTransitionTime": at(10)})
-    }
-
-    /// Sets the status at `second`, and returns the values of one gauge at that time.
-    fn check(gauges: &WorkspaceGauges, status: Value, second: i64, name: &str) -> Vec<i64> {
-        let status = serde_json::from_value(status).unwrap();
-        gauges.set("team", "app", false, Some(&status), at(second));
-        let gauge = GAUGES.iter().find(|gauge| gauge.name == name).unwrap();
-        let summaries = gauges.0.lock();
-        let samples = (gauge.samples)(&summaries[&key("team", "app")], at(second));
-        samples.into_iter().map(|(_, value)| value).collect()
-    }
-
-    #[test]
-    fn a_lock_wait_lasts_from_its_first_report_until_the_reason_changes() {
-        let gauges = WorkspaceGauges::default();
-        for (reason, second, wait) in [
-            ("LockHeld", 100, 0),
-            ("LockHeld", 130, 30),
-            ("PlanFailed", 140, 0),
-            ("LockHeld", 150, 0),
-        ] {
-            let status = json!({"conditions": [condition("Ready", "False", reason)]});
-            assert_eq!(check(&gauges, status, second, "ashlar_lock_wait_seconds"), [wait]);
-        }
-    }
-
-    #[test]
-    fn gauges_follow_the_status() {
-        let run = |run: Value| json!({"run": run});
-        let awaiting = |status| json!({"conditions": [condition("AwaitingApproval", status, "A")]});
-        let uncertain = json!({"phase": "Ended", "uncertain": [{"address": "a.b", "action": "create"}]});
-        let malformed = json!({"conditions": [condition("a\"b", "True", "A"), condition("Ready", "x", "A")]});
-        for (status, name, values) in [
-            (awaiting("True"), "awaiting_approval_seconds", vec![60]),
-            (awaiting("False"), "awaiting_approval_seconds", vec![0]),
-            (run(json!({"phase": "Applying"})), "apply_in_progress", vec![1]),
-            (
-                run(json!({"phase": "Stopping", "name": "a"})),
-                "apply_in_progress",
-                vec![1],
-            ),
-            (run(json!({"phase": "Stopping"})), "apply_in_progress", vec![0]),
-            (run(uncertain), "uncertain_resources", vec![1]),
-            (malformed, "condition", vec![]),
-        ] {
-            let name = format!("ashlar_{name}");
-            assert_eq!(
-                check(&WorkspaceGauges::default(), status, 70, &name),
-                values,
-                "{name}"
-            );
-        }
-    }
-}
+mod tests;

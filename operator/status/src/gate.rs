@@ -3,10 +3,11 @@
 //! The *gate* is the part of the reconciler that decides whether a plan may be applied. A *veto* is an obstacle to the plan
 //! that no further approval removes.
 
-use ashlar_api::{ApprovalState, CheckResult, Obstacle, ObstacleEffect, Reason, Standing};
+use ashlar_api::{ApprovalState, CheckResult, Obstacle, ObstacleEffect, PlanKind, Reason, Standing};
 
 use crate::{
-    reason::{ReasonClass, Veto, Wait},
+    health::Health,
+    reason::{ReasonClass, Veto, Wait, Work},
     ruling::{Ruling, is_check_stalled},
     view::StatusView,
 };
@@ -60,6 +61,29 @@ impl<'a> StatusView<'a> {
             None if self.has_unrecognized_denial() => GateState::Undetermined,
             None => without_veto,
         }
+    }
+
+    /// Whether changes that have awaited approval may still need it. A new plan, a failure or a suspension interrupts the
+    /// request for approval, but does not end the need.
+    pub fn may_need_approval(self) -> bool {
+        let class = self.class();
+        match &self.status.plan {
+            // A healthy Workspace can have a pending plan, such as one that reverts drift, but asks for no approval.
+            _ if class.map(ReasonClass::health) == Some(Health::Healthy) => return false,
+            // The Workspace's own changes are planned again after the Operation.
+            Some(plan) if plan.kind == PlanKind::Operation => return true,
+            Some(plan) if plan.standing != Standing::Pending => return false,
+            _ => {}
+        }
+
+        // A check that has no result yet can still require approval.
+        let is_checking =
+            class == Some(ReasonClass::Working(Work::Checking)) || self.gate() == GateState::Checking;
+        is_checking
+            || matches!(
+                self.approval_state(),
+                Some(ApprovalState::Pending | ApprovalState::Refused | ApprovalState::Superseded)
+            )
     }
 
     /// The reason of the first veto that the gate last reported, even if something else stops the Workspace first.

@@ -9,6 +9,7 @@
 //! | What do the conditions and obstacles of this Workspace say? | [`StatusView`] |
 //! | Does the pending plan await approval, or is it denied? | [`StatusView::gate`] |
 //! | Is the Workspace failing, and is a retry likely to help? | [`StatusView::failure`] |
+//! | Does the Workspace need attention, or is its wait intended? | [`StatusView::problem`] |
 //! | What does this reason mean? | [`ReasonClass`] |
 //! | Does this result of a rule or a check deny the plan? | [`Ruling`] |
 //! | What did an earlier release record only as text? | [`released_text`] |
@@ -20,6 +21,7 @@
 
 mod failure;
 mod gate;
+mod health;
 mod reason;
 pub mod released_text;
 mod ruling;
@@ -28,6 +30,7 @@ mod view;
 pub use self::{
     failure::Failure,
     gate::GateState,
+    health::{Health, Problem},
     reason::{FailureClass, FailureScope, Persistence, ReasonClass, Veto, Wait, Work},
     ruling::{Ruling, is_check_retried, is_check_stalled},
     view::StatusView,

@@ -111,8 +111,10 @@ pub enum Persistence {
 /// What a failure affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailureScope {
-    /// One step, such as a plan or the write of the outputs.
+    /// One step, such as a plan.
     Step,
+    /// Only `Ready`. Plans and applies continue, and the failure shows again when they have ended.
+    Readiness,
     /// An apply, which may have changed some resources.
     Apply,
     /// Every run that needs the state lock, which another process holds.
@@ -178,7 +180,7 @@ impl ReasonClass {
 
 /// The class of each reason. Add a new reason here.
 const fn classify(reason: Reason) -> Option<ReasonClass> {
-    use FailureScope::{Apply, Inputs, Reading, StateLock, Step, Workspace};
+    use FailureScope::{Apply, Inputs, Readiness, Reading, StateLock, Step, Workspace};
     use Persistence::{Lasting, Transient, UntilUnlocked};
 
     let class = match reason {
@@ -244,7 +246,7 @@ const fn classify(reason: Reason) -> Option<ReasonClass> {
         Reason::SourceNotReady => failed(12, Transient, Inputs),
         Reason::SourceFailed => failed(13, Transient, Inputs),
         Reason::Unreadable => failed(14, Transient, Reading),
-        Reason::OutputsFailed => failed(15, Transient, Step),
+        Reason::OutputsFailed => failed(15, Transient, Readiness),
         Reason::Interrupted => failed(16, Transient, Step),
         Reason::RunLost => failed(17, Transient, Step),
         Reason::LockFailed => failed(18, Transient, Step),
@@ -253,7 +255,7 @@ const fn classify(reason: Reason) -> Option<ReasonClass> {
         Reason::BackendLocked => failed(21, UntilUnlocked, Step),
         Reason::ReplicaLocked => failed(22, UntilUnlocked, Step),
         Reason::AwaitingHandover => failed(23, Transient, Reading),
-        Reason::UpdateUnconfirmed => failed(24, Lasting, Step),
+        Reason::UpdateUnconfirmed => failed(24, Lasting, Readiness),
 
         // Conditions other than `Ready`.
         Reason::ProgressingWithRetry

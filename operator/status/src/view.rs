@@ -170,6 +170,11 @@ impl<'a> StatusView<'a> {
         self.condition_with("SourceReady", FALSE)
     }
 
+    /// The `Replicated` condition, if it is false. `Ready` can still be true.
+    pub(crate) fn failed_replica(self) -> Option<&'a Condition> {
+        self.condition_with("Replicated", FALSE)
+    }
+
     /// Whether the last drift check found drift that is not ignored.
     pub fn is_drifted(self) -> bool {
         self.condition_with("Drifted", TRUE).is_some()

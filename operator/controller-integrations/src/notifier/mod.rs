@@ -87,7 +87,10 @@ async fn run(task: &Task, notifier: Notifier) {
 
     let mut worker = Worker::new(task, notifier).await;
     loop {
-        let delay = match worker.update(changes.take()).await {
+        let result = worker.update(changes.take()).await;
+        task.report_attempt(result.is_err());
+
+        let delay = match result {
             Ok(Some(delay)) => delay,
             Ok(None) => break,
             Err(kube::Error::Api(status)) if status.code == 409 => CONFLICT_DELAY,

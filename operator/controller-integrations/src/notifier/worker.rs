@@ -29,7 +29,7 @@ use super::{
     transitions::Rules,
 };
 use crate::{
-    condition::conditions,
+    condition::ready_condition,
     task::{Services, Task},
 };
 
@@ -223,7 +223,9 @@ impl<'a> Worker<'a> {
         let health = problem
             .or(failure.as_ref())
             .map_or(Ok("The Notifier is ready to send messages."), Err);
-        status.conditions = conditions(&status.conditions, health, self.generation, ashlar_clock::now());
+        let ready = ready_condition(&status.conditions, health, self.generation, ashlar_clock::now());
+        self.task.report_health(&ready);
+        status.conditions = vec![ready];
         status.observed_generation = self.generation;
     }
 

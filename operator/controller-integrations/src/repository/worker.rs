@@ -98,7 +98,10 @@ impl Worker<'_> {
 
         loop {
             changed.extend(changes.take());
-            let wake_at = match self.step(&changed).await {
+            let result = self.step(&changed).await;
+            self.task.report_attempt(result.is_err());
+
+            let wake_at = match result {
                 Ok(wake_at) => wake_at,
                 Err(error) => {
                     tracing::warn!(

@@ -6,6 +6,7 @@
 //! Add a field with a default for a new fact. Increase the version only if the meaning of a stored fact changes.
 
 use ashlar_api::WorkspaceStatus;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -30,6 +31,43 @@ pub struct Bookkeeping {
     /// applies retains it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<LastingWarning>,
+    #[serde(skip_serializing_if = "Ongoing::is_empty")]
+    pub ongoing: Ongoing,
+}
+
+/// When the Workspace's problem and its waits began. Only metrics read these facts.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Ongoing {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub problem: Option<OngoingProblem>,
+    /// When the pending changes first needed approval.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub approval_since: Option<Time>,
+    /// When the wait for a state lock that a CLI holds began.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lock_since: Option<Time>,
+    /// Whether the Workspace waits only for Workspaces whose own statuses show why. Their alerts then cover this wait.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_wait_explained: bool,
+}
+
+impl Ongoing {
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// A problem from which the Workspace has not recovered.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct OngoingProblem {
+    /// The latest reason.
+    pub reason: String,
+    pub since: Time,
+    /// Whether the condition `Stalled` accompanied that reason.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_stalled: bool,
 }
 
 /// Why a GitOps tool may still desire a deleted Workspace.
@@ -113,6 +151,12 @@ mod tests {
                 {"unusedCredentials": "git.test"},
                 {"missingOptionalOutput": {"workspace": "team/net", "output": "id", "existing": ["ids"], "count": 1}},
             ],
+            "ongoing": {
+                "problem": {"reason": "LockHeld", "since": "2026-01-01T00:00:00Z", "isStalled": true},
+                "approvalSince": "2026-01-02T00:00:00Z",
+                "lockSince": "2026-01-03T00:00:00Z",
+                "isWaitExplained": true,
+            },
         }));
         let mut status = stored.clone();
 

@@ -24,7 +24,7 @@ use ashlar_controller_model::{
 use kube::{Api, Client, ResourceExt};
 
 use self::{
-    readiness::{not_ready_reason, used_outputs},
+    readiness::{explains_wait, not_ready_reason, used_outputs},
     sources::SourceRelation,
 };
 use super::{inputs::output_states::OutputStates, watches::index::ObjectKey};
@@ -52,6 +52,8 @@ pub(crate) struct Dependencies {
     pub(crate) blocker: Option<Blocker>,
     /// The dependencies that a [`Blocker::NotReady`] waits for.
     pub(crate) awaited: Vec<WorkspaceKey>,
+    /// The direct and indirect dependencies for which [`explains_wait`] is true.
+    pub(crate) explaining: BTreeSet<WorkspaceKey>,
     /// The direct and indirect dependencies, in the format of `status.dependencies`.
     pub(crate) used: BTreeSet<String>,
     pub(crate) peers: Vec<Peer>,
@@ -214,6 +216,9 @@ pub(crate) async fn read(
     let mut serials = Serials::default();
     let visit = |key: &WorkspaceKey, other: &Workspace| {
         reached.insert(key.to_string());
+        if explains_wait(other) {
+            dependencies.explaining.insert(key.clone());
+        }
         if awaits_handover(other) {
             dependencies
                 .successors

@@ -204,6 +204,10 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
         Err(_) => ReconcileResult::Failed,
     };
     context.metrics().record_reconcile(label, started.elapsed());
+    context
+        .metrics()
+        .workspaces
+        .record_attempt(namespace, name, result.is_err());
 
     // The index maps each referenced object to the Workspaces that its watch events must reconcile. Some objects, such
     // as indirect dependencies, enter the index only after they are read. A change between the read and the indexing
@@ -519,7 +523,10 @@ async fn reconcile_undecodable(
     name: &str,
     object: Undecodable,
 ) -> Result<(), ReconcileError> {
-    context.metrics().workspaces.set_undecodable(namespace, name);
+    context
+        .metrics()
+        .workspaces
+        .set_undecodable(namespace, name, ashlar_clock::now());
 
     // An active run must not delay a deletion, and no apply can be confirmed without the spec.
     if let Some(run) = context.executor.current(namespace, name, object.uid()).await?

@@ -5,6 +5,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     net::{Ipv4Addr, Ipv6Addr, SocketAddr},
     sync::Arc,
+    time::Duration,
 };
 
 use anyhow::Context as _;
@@ -17,6 +18,8 @@ use axum::{
 };
 use parking_lot::Mutex;
 use tokio::{net::TcpListener, task::JoinSet};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The state of the readiness probe. It holds the namespaces whose Workspaces have not been listed yet; `None` stands
 /// for the whole cluster.
@@ -38,10 +41,17 @@ impl Readiness {
         !self.0.lock().contains(namespace)
     }
 
+    /// Waits until the Workspaces of this namespace are listed.
+    pub(super) async fn wait_for(&self, namespace: &Option<String>) {
+        while !self.is_listed(namespace) {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
     /// Waits until all Workspaces are listed.
     pub(super) async fn wait(&self) {
         while !self.is_ready() {
-            tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 

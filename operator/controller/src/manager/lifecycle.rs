@@ -21,6 +21,7 @@ use kube::Client;
 use tokio::{sync::watch, task::JoinSet};
 
 use super::{
+    access,
     args::OperatorArgs,
     http::Readiness,
     process::{self, store_error},
@@ -164,6 +165,10 @@ impl Operator {
                 self.services.context.clone(),
                 self.args.scopes(),
             ));
+            for scope in self.args.scopes() {
+                let context = self.services.context.clone();
+                tasks.spawn(access::report(context, self.readiness.clone(), scope));
+            }
         }
         tasks
     }

@@ -12,6 +12,7 @@
 //! | `watches` | Watches the cluster, and triggers reconciles |
 //! | `validation` | Writes the status of PlanPolicies, provider configurations, and objects without a Workspace |
 //! | `rescue`, `retained_states` | Move the states out of deleted namespaces, and count the states without a Workspace |
+//! | `access` | Reports whether this replica can list and watch its objects |
 //! | `http`, `export` | Serve the probes and metrics, and send traces and events |
 //! | `checks` | Starts the checker for the checks of PlanPolicies |
 //! | `job` | The process in a Job's Pod, and the settings that it inherits |
@@ -19,6 +20,7 @@
 //! | `process` | API clients, signals, the test clock and the heap |
 //! | `uninstall` | The chart's pre-delete hook |
 
+mod access;
 pub(crate) mod args;
 pub(crate) mod checks;
 pub(crate) mod evaluation;
@@ -74,7 +76,7 @@ use ashlar_controller_runs::{
         reuse::sharing::Sharing,
     },
 };
-use ashlar_controller_telemetry::{metrics::Metrics, otlp::TraceSpan};
+use ashlar_controller_telemetry::{metrics::Metrics, otlp::TraceSpan, problems::Unwatched, queue::Lane};
 use ashlar_provider::{Sidecar, WarmPool, container_memory_limit};
 use ashlar_sources::{ApiClient, EgressPolicy};
 use ashlar_store::kube::{OperatorKey, Presence};
@@ -117,6 +119,11 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     // The probes and metrics are served before the first request to the cluster.
     let scopes = args.scopes();
     let readiness = Readiness::new(scopes.clone());
+    for scope in &scopes {
+        metrics
+            .problems
+            .set_unwatched(scope.clone(), Some(Unwatched::Workspaces));
+    }
     let _servers = http::serve([
         (args.health_address, http::probes(readiness.clone())),
         (args.metrics_address, http::metrics(metrics.clone())),
@@ -177,7 +184,10 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
 
     let previews = PreviewExecutor {
         resources,
-        plans: FairQueue::with_metrics(args.concurrency_preview.into(), Some(metrics.queue("preview"))),
+        plans: FairQueue::with_metrics(
+            args.concurrency_preview.into(),
+            Some(metrics.queue(Lane::Preview)),
+        ),
         comparisons: FairQueue::new(args.concurrency_preview.into()),
         jobs,
     };
@@ -316,7 +326,7 @@ fn plan_queue(args: &OperatorArgs, metrics: &Metrics) -> Arc<FairQueue> {
         extra_slots: args.concurrency_check.unwrap_or(default_extra_slots).into(),
         shares_providers: args.warm.warm_share_for_checks,
     };
-    FairQueue::with_checks(slots.into(), checks, Some(metrics.queue("plan")))
+    FairQueue::with_checks(slots.into(), checks, Some(metrics.queue(Lane::Plan)))
 }
 
 fn executor(
@@ -329,10 +339,10 @@ fn executor(
 ) -> Arc<InProcessExecutor> {
     let slots = |lane, count: u16| FairQueue::with_metrics(count.into(), Some(metrics.queue(lane)));
     let limits = ConcurrencyLimits {
-        fetch: slots("fetch", args.concurrency_fetch),
-        replicate: slots("replicate", args.concurrency_fetch),
+        fetch: slots(Lane::Fetch, args.concurrency_fetch),
+        replicate: slots(Lane::Replicate, args.concurrency_fetch),
         plan: plans.clone(),
-        apply: slots("apply", args.concurrency_apply),
+        apply: slots(Lane::Apply, args.concurrency_apply),
     };
     Arc::new(InProcessExecutor::new(
         resources.clone(),

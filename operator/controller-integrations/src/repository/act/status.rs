@@ -7,7 +7,7 @@ use kube::api::Patch;
 use serde_json::json;
 
 use crate::{
-    condition::conditions,
+    condition::ready_condition,
     repository::{
         connection::Connection,
         model::{branch::Branch, memory::Memory, places::awaits_place, target::Targets},
@@ -40,11 +40,13 @@ pub(crate) async fn update(task: &Task, repository: &Repository, health: &Health
     };
     let problem = problem(task, repository, health).await;
     let readiness = problem.as_ref().map_or(Ok(&*message), Err);
+    let ready = ready_condition(&before.conditions, readiness, generation, ashlar_clock::now());
+    task.report_health(&ready);
 
     let path = webhook::path(&task.namespace, &task.name);
     let after = RepositoryStatus {
         observed_generation: generation,
-        conditions: conditions(&before.conditions, readiness, generation, ashlar_clock::now()),
+        conditions: vec![ready],
         warnings: warnings(task, repository, health),
         webhook_path: spec.webhook.is_some().then_some(path),
         last_event_at: before.last_event_at.clone(),

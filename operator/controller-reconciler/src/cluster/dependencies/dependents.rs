@@ -49,6 +49,8 @@ struct Node {
 /// The users of a Workspace's resources.
 pub(crate) struct Dependents {
     pub(crate) workspaces: Vec<WorkspaceKey>,
+    /// Those of `workspaces` that are being destroyed too, so that the wait for them needs no user.
+    pub(crate) being_destroyed: BTreeSet<WorkspaceKey>,
     /// The states that await their next Workspace. The destroy does not wait for these, because that Workspace may never come.
     pub(crate) handed_over: Vec<String>,
 }
@@ -377,6 +379,7 @@ impl StateOwners {
 /// Finds the dependents of `own`. After an error, the caller must add that namespace to `namespaces` and call again.
 fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, UnreadNamespace> {
     let mut workspaces = BTreeSet::new();
+    let mut staying = BTreeSet::new();
     let mut handed_over = BTreeSet::new();
     for (node, shown) in users(own, namespaces)? {
         if node.is_handed_over {
@@ -388,9 +391,13 @@ fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, Un
         if !would_deadlock {
             workspaces.insert(shown.clone());
         }
+        if !node.is_destroyed {
+            staying.insert(shown.clone());
+        }
     }
 
     Ok(Dependents {
+        being_destroyed: &workspaces - &staying,
         workspaces: workspaces.into_iter().collect(),
         handed_over: handed_over.into_iter().collect(),
     })

@@ -1,8 +1,9 @@
 //! Decides whether a dependency is ready for its dependents. Pure.
 
-use ashlar_api::{Reason, Workspace, WorkspaceKey};
+use ashlar_api::{FINALIZER, Reason, Workspace, WorkspaceKey};
 use ashlar_controller_model::changes::change_set::{self, OUTPUT};
 use ashlar_status::{ReasonClass, StatusView, Wait};
+use kube::ResourceExt;
 
 use crate::policy::pending_plan::PendingPlan;
 
@@ -55,4 +56,17 @@ fn awaits_only_recurring_changes(view: StatusView<'_>, outputs: &[&str]) -> bool
         && view.has_only_recurring_changes()
         && view.failed_apply().is_none()
         && !outputs.iter().any(|name| is_changed(OUTPUT, name))
+}
+
+/// Whether the dependency is working, waiting or failing, and an operator reports that in its metrics. A dependency that
+/// is healthy, for example because it was destroyed as requested, raises no alert however long its dependents wait.
+pub(super) fn explains_wait(dependency: &Workspace) -> bool {
+    let view = StatusView::of(dependency);
+    let has_finalizer = dependency.finalizers().iter().any(|name| name == FINALIZER);
+
+    if view.is_deleted() || view.ready().is_none() {
+        has_finalizer
+    } else {
+        !view.is_healthy()
+    }
 }

@@ -88,6 +88,8 @@ pub(super) struct Observed {
     pub(super) source_check: Option<SourceCheck>,
     /// The dependencies that keep the Workspace from planning or applying.
     pub(super) awaited_dependencies: Vec<WorkspaceKey>,
+    /// Whether the dependencies or dependents that the Workspace waits for show the cause in their own statuses.
+    pub(super) is_wait_explained: bool,
     /// The branches of dependencies that may be the Workspace's own branch under another name. A fetch compares them.
     pub(super) possible_aliases: BTreeSet<Branch>,
     /// The namespaces that `spec.outputs.shareWith` lists or has listed.
@@ -129,6 +131,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         && !backend::delays_outputs(&subject.workspace.spec, &status, &observation.state);
 
     Observed {
+        is_wait_explained: resolved.neighbors.is_wait_explained(),
         observation,
         status,
         operations,

@@ -25,6 +25,8 @@ pub(crate) struct Neighbors {
     /// The dependencies that a [`Blocker::NotReady`] waits for.
     pub(crate) awaited_dependencies: Vec<WorkspaceKey>,
     pub(crate) missing_dependencies: Vec<WorkspaceKey>,
+    /// The dependencies and dependents whose own statuses would explain a wait for them.
+    pub(crate) explaining: BTreeSet<WorkspaceKey>,
     /// What `status.dependencies` would be after an apply of the current spec. `None` if nothing was read.
     pub(crate) used: Option<BTreeSet<String>>,
     /// The direct and indirect dependencies with the same source.
@@ -56,6 +58,20 @@ pub(crate) struct Neighbors {
     pub(crate) is_exposed: Option<bool>,
 }
 
+impl Neighbors {
+    /// Whether each Workspace that this one waits for explains the wait. If one is missing, for example, only this
+    /// Workspace can raise an alert.
+    pub(crate) fn is_wait_explained(&self) -> bool {
+        // Dependents are read only for a destroy, which does not wait for dependencies.
+        let awaited = if self.dependents.is_empty() {
+            &self.awaited_dependencies
+        } else {
+            &self.dependents
+        };
+        !awaited.is_empty() && awaited.iter().all(|key| self.explaining.contains(key))
+    }
+}
+
 /// Builds the neighbors from the `dependencies`. For a destroy, it also reads the Workspaces that would be affected.
 pub(crate) async fn read(
     context: &Context,
@@ -82,6 +98,7 @@ pub(crate) async fn read(
         blocker: found.blocker,
         awaited_dependencies: found.awaited,
         missing_dependencies: found.missing,
+        explaining: found.explaining,
         used: Some(found.used),
         peers: found.peers,
         possible_aliases: found.possible_aliases,
@@ -125,6 +142,7 @@ async fn read_for_destroy(
         .then_some(&*options.operator_namespace);
     let users = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
     neighbors.dependents = users.workspaces;
+    neighbors.explaining = users.being_destroyed;
     neighbors.handed_over_dependents = users.handed_over;
 
     // Without safeguards, the destroy does not wait for dependents that form a cycle with this Workspace. It also

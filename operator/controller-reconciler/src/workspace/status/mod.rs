@@ -40,6 +40,8 @@ use ashlar_controller_model::{
         run_state::{Run, RunState, StopCause},
     },
 };
+use ashlar_controller_telemetry::ongoing;
+use ashlar_status::StatusView;
 use ashlar_store::kube::{Presence, lock_holder};
 use kube::{Api, ResourceExt};
 
@@ -351,7 +353,22 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     }
     conditions.actions_unsafe(lossy_variables::describe(&observed.workspace.spec).as_deref());
     status.conditions = conditions.finish();
+
+    record_ongoing(&mut status, observed, decision);
     status
+}
+
+/// Records when the Workspace's problem and its waits began. The rest of the status must be complete.
+fn record_ongoing(status: &mut WorkspaceStatus, observed: &Observed, decision: &Decision) {
+    let mut earlier = Bookkeeping::read(status).ongoing;
+    // The other Workspaces are not read during a run, so the fact remains until the next wait.
+    if decision.obstacle().is_some() {
+        earlier.is_wait_explained = observed.is_wait_explained;
+    }
+
+    let view = StatusView::new(&observed.workspace.metadata, status);
+    let next = ongoing::advance(&earlier, view, observed.observation.now);
+    Bookkeeping::update(status, |facts| facts.ongoing = next);
 }
 
 /// Explains a run that is stopping, or whose Pod has not started.

@@ -18,6 +18,7 @@ mod ordering;
 mod ownership;
 mod policy;
 mod previews;
+mod problems;
 mod queued_applies;
 mod reporting;
 mod reviews;
