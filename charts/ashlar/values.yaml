@@ -249,6 +249,9 @@ metrics:
     labels: {}
     # Names of alerts to omit, such as `[AshlarDrifted]`.
     disabled: []
+    # Address of the manual's Troubleshooting page, to which `AshlarNeedsAttention` links. The default is its path in the
+    # repository and the release archive.
+    runbookURL: docs/troubleshooting.md
     # Minutes that an apply can run before `AshlarApplyStuck` fires.
     applyMinutes: 120
     # Minutes that a Workspace can wait for its state lock before `AshlarLockOrphaned` fires.

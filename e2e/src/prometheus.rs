@@ -1,4 +1,4 @@
-//! A real Prometheus server that scrapes one operator, and `promtool`.
+//! A real Prometheus server that scrapes operators and evaluates rules, and `promtool`.
 
 use std::{
     env,
@@ -23,12 +23,20 @@ pub struct Prometheus {
 impl Prometheus {
     /// Scrapes `target` twice a second.
     pub fn start(target: &str) -> Result<Self> {
+        let scrape_config = json!({"job_name": "ashlar", "static_configs": [{"targets": [target]}]});
+        Self::with_rules(&scrape_config, &json!({"groups": []}))
+    }
+
+    /// Scrapes the targets of one entry of `scrape_configs`, and evaluates the rules, twice a second.
+    pub fn with_rules(scrape_config: &Value, rules: &Value) -> Result<Self> {
         let directory = tempfile::tempdir()?;
         let address = ashlar_testkit::ports::reserve()?.to_string();
         let config = json!({
-            "global": {"scrape_interval": "500ms"},
-            "scrape_configs": [{"job_name": "ashlar", "static_configs": [{"targets": [target]}]}],
+            "global": {"scrape_interval": "500ms", "evaluation_interval": "500ms"},
+            "scrape_configs": [scrape_config],
+            "rule_files": ["rules.json"],
         });
+        fs::write(directory.path().join("rules.json"), rules.to_string())?;
         fs::write(directory.path().join("prometheus.yml"), config.to_string())?;
         let program = env::var_os("ASHLAR_PROMETHEUS")
             .context("ASHLAR_PROMETHEUS is not set: run `cargo xtask e2e`")?;
@@ -55,6 +63,14 @@ impl Prometheus {
             .iter()
             .map(|series| Ok(series["value"][1].as_str().context("no value")?.parse()?))
             .collect()
+    }
+
+    /// The alerts that are firing, each with its `labels`, `annotations` and `activeAt`.
+    pub fn firing_alerts(&self) -> Result<Vec<Value>> {
+        let mut response: Value = serde_json::from_str(&get(&self.address, "/api/v1/alerts")?)?;
+        let mut alerts: Vec<Value> = serde_json::from_value(response["data"]["alerts"].take())?;
+        alerts.retain(|alert| alert["state"] == "firing");
+        Ok(alerts)
     }
 }
 

@@ -1,6 +1,6 @@
 {{- /* The `metrics` values as JSON. Values that are reused from an older chart lack the defaults. */ -}}
 {{- define "ashlar.metrics" -}}
-{{- $rule := dict "applyMinutes" 120 "lockMinutes" 60 "approvalMinutes" 1440 "driftMinutes" 30 "checkDelayMinutes" 15 "disabled" list }}
+{{- $rule := dict "applyMinutes" 120 "lockMinutes" 60 "approvalMinutes" 1440 "driftMinutes" 30 "checkDelayMinutes" 15 "disabled" list "runbookURL" "docs/troubleshooting.md" }}
 {{- $defaults := dict "service" dict "serviceMonitor" dict "prometheusRule" $rule "dashboard" dict }}
 {{- $metrics := mergeOverwrite $defaults (include "ashlar.values" . | fromJson).metrics }}
 {{- range list "service" "serviceMonitor" "prometheusRule" }}

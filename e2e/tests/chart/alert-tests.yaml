@@ -14,7 +14,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: Prometheus cannot scrape any replica of ops/ashlar.}
+            exp_annotations: {summary: No replica of ops/ashlar can be scraped and can watch Workspaces.}
 
   # The share of failures rises from 5% to 33%.
   - interval: 1m

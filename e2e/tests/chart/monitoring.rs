@@ -9,7 +9,10 @@ use serde_json::{Value, json};
 
 use crate::{Deployment, RELEASED_VALUES};
 
-const ALERT_TESTS: &str = include_str!("alert-tests.yaml");
+const ALERT_TESTS: [&str; 2] = [
+    include_str!("alert-tests.yaml"),
+    include_str!("lasting-alert-tests.yaml"),
+];
 const ENABLED: &str = "metrics: {port: 8080, serviceMonitor: {enabled: true, interval: 1m, labels: {release: p}}, \
     prometheusRule: {enabled: true}, dashboard: {enabled: true}}\nnetworkPolicy: {enabled: true}";
 const KINDS: [&str; 7] = [
@@ -102,23 +105,28 @@ fn the_service_monitor_selects_the_metrics_port() -> Result<()> {
     Ok(())
 }
 
+// Guards: guarantee an-alert-lasts-as-long-as-its-problem
 #[test]
 fn promtool_tests_each_alert() -> Result<()> {
     let rule = &render(ENABLED)?["PrometheusRule"];
     for name in alert_names(rule) {
         assert!(
-            ALERT_TESTS.contains(&format!("- alertname: {name}\n")),
+            ALERT_TESTS.concat().contains(&format!("- alertname: {name}\n")),
             "{name} has no test"
         );
     }
     let directory = tempfile::tempdir()?;
     fs::write(directory.path().join("rules.json"), rule["spec"].to_string())?;
-    fs::write(directory.path().join("tests.yaml"), ALERT_TESTS)?;
+    let files = ["thresholds.yaml", "lasting.yaml"];
+    for (file, tests) in files.iter().zip(ALERT_TESTS) {
+        fs::write(directory.path().join(file), tests)?;
+    }
     let Some(mut promtool) = promtool() else {
         return Ok(());
     };
     let output = promtool
-        .args(["test", "rules", "tests.yaml"])
+        .args(["test", "rules"])
+        .args(files)
         .current_dir(directory.path())
         .output()?;
     assert!(output.status.success(), "{output:?}");
@@ -127,10 +135,23 @@ fn promtool_tests_each_alert() -> Result<()> {
 
 #[test]
 fn alerts_can_be_disabled_and_tuned() -> Result<()> {
-    let values = "metrics: {port: 8080, prometheusRule: {enabled: true, disabled: [AshlarDown], approvalMinutes: 43200}}";
+    let values = "metrics: {port: 8080, prometheusRule: {enabled: true, disabled: [AshlarDown], approvalMinutes: 43200, \
+        runbookURL: 'https://manual.test/troubleshooting.html'}}";
     let rule = &render(values)?["PrometheusRule"];
     assert!(!alert_names(rule).contains(&"AshlarDown"));
     assert!(rule.to_string().contains("> 2592000 "), "{rule}");
+    assert!(
+        rule.to_string()
+            .contains("https://manual.test/troubleshooting.html#"),
+        "{rule}"
+    );
+
+    let all = json!({"enabled": true, "disabled": alert_names(rule)});
+    let values = json!({"metrics": {"port": 8080, "prometheusRule": all}});
+    assert_eq!(
+        alert_names(&render(&values.to_string())?["PrometheusRule"]),
+        ["AshlarDown"]
+    );
     Ok(())
 }
 

@@ -155,8 +155,8 @@ fn with_current_version(rendered: &str) -> Result<String> {
     Ok(text)
 }
 
-/// Removes the prose, the dashboard panels and the expressions of admission policies, which may be rewritten. Scenarios
-/// test the effect of those expressions. Expands the Pod template of Jobs, so that it can gain fields.
+/// Removes the prose, the dashboard panels and the expressions of admission policies and alerts, which may be rewritten.
+/// Other tests check the effect of those expressions. Expands the Pod template of Jobs, so that it can gain fields.
 fn comparable(mut object: Value) -> Value {
     match object["kind"].as_str().unwrap_or_default() {
         "ConfigMap" => object["data"] = Value::Null,
@@ -180,7 +180,10 @@ fn comparable(mut object: Value) -> Value {
         "ValidatingAdmissionPolicyBinding" => object["spec"]["paramRef"] = Value::Null,
         "PrometheusRule" => {
             for group in items_mut(&mut object["spec"]["groups"]) {
-                items_mut(&mut group["rules"]).for_each(|rule| rule["annotations"] = Value::Null);
+                for rule in items_mut(&mut group["rules"]) {
+                    rule["annotations"] = Value::Null;
+                    rule["expr"] = Value::Null;
+                }
             }
         }
         "Deployment" => {

@@ -1,5 +1,6 @@
-//! What the operator reports: the status, events, Runs, metrics and notifications.
+//! What the operator reports: the status, events, Runs, metrics, alerts and notifications.
 
+mod alerts;
 pub(crate) mod attribution;
 mod error_locations;
 mod monitoring;
