@@ -1,6 +1,8 @@
 //! A temporary control plane with the chart installed cluster-wide and operator replicas running as processes.
 
+pub mod bind;
 pub mod eks;
+pub mod gateway;
 mod git;
 pub mod kiln;
 mod launcher;

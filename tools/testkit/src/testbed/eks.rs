@@ -1,22 +1,22 @@
 //! A stand-in for an EKS cluster: its description, and an endpoint that checks short-lived tokens in front of a real API server.
 
-use std::io::{BufRead, BufReader};
-use std::net::{SocketAddr, TcpListener};
-use std::process::{Command, Stdio};
+use std::net::TcpListener;
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::thread::sleep;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use serde_json::json;
 
+use super::gateway::{forward, start_kubectl_proxy};
 use crate::http::{Request, Response, Server};
 use crate::https;
-use crate::process::{self, ExitHook};
+use crate::process::ExitHook;
 
 /// The cluster accepts two kinds of token: presigned requests to STS, and this prefix followed by a Unix time.
 pub const TOKEN_PREFIX: &str = "login-token-";
@@ -33,23 +33,15 @@ pub struct Eks {
 
 impl Eks {
     /// `kubectl` has the credentials with which accepted requests are passed on.
-    pub fn start(mut kubectl: Command) -> Result<Self> {
-        let group = ExitHook::kill_group()?;
-        kubectl.args(["proxy", "--port=0"]).stdout(Stdio::piped());
-        let output = group
-            .spawn_in_group(&mut kubectl)?
-            .stdout
-            .context("kubectl has no output")?;
-        let mut line = String::new();
-        BufReader::new(output).read_line(&mut line)?;
-        let upstream: SocketAddr = line.trim().rsplit(' ').next().unwrap_or_default().parse()?;
+    pub fn start(kubectl: Command) -> Result<Self> {
+        let (upstream, group) = start_kubectl_proxy(kubectl)?;
 
         let (listener, cutoff) = (TcpListener::bind("127.0.0.1:0")?, Arc::new(AtomicI64::new(0)));
         let (endpoint, oldest) = (format!("https://{}", listener.local_addr()?), cutoff.clone());
         let certificate = https::serve(listener, move |request| {
             match request.authorization("Bearer").and_then(issue_time) {
                 Some(time) if time >= oldest.load(Ordering::SeqCst) => {
-                    forward(request, upstream).unwrap_or_else(|_| Response::empty(502))
+                    forward(request, upstream, &[]).unwrap_or_else(|_| Response::empty(502))
                 }
                 _ => Response::empty(401),
             }
@@ -95,23 +87,4 @@ fn issue_time(token: &str) -> Option<i64> {
     let date = Request::new("GET", &url).parameter("X-Amz-Date")?;
     let time = DateTime::strptime("%Y%m%dT%H%M%SZ", date).ok()?;
     Some(TimeZone::UTC.to_timestamp(time).ok()?.as_second())
-}
-
-fn forward(request: &Request, upstream: SocketAddr) -> Result<Response> {
-    let mut passed = Request::new(&request.method, &request.target);
-    passed.body.clone_from(&request.body);
-    for name in ["Accept", "Content-Type"] {
-        passed.headers.extend(
-            request
-                .header(name)
-                .map(|value| (name.to_owned(), value.to_owned())),
-        );
-    }
-
-    let reply = passed.exchange(upstream, process::TIMEOUT)?;
-    Ok(Response {
-        status: reply.status,
-        headers: vec![("Content-Type", reply.header("content-type").to_owned())],
-        body: reply.body,
-    })
 }

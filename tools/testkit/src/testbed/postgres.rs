@@ -90,19 +90,25 @@ impl Postgres {
 
     /// Runs a statement as the superuser, and returns its rows.
     pub fn query(&self, statement: &str) -> Result<Vec<String>> {
+        self.query_as("postgres", PASSWORD, statement)
+    }
+
+    /// Like [`Self::query`], as another user.
+    pub fn query_as(&self, user: &str, password: &str, statement: &str) -> Result<Vec<String>> {
         let mut psql = Command::new(self.programs.join("psql"));
         psql.args([
             "-XAt",
             "-h",
             "127.0.0.1",
+            "--dbname=postgres",
             "-U",
-            "postgres",
+            user,
             "-p",
             &self.port.to_string(),
             "-c",
             statement,
         ]);
-        let rows = process::output(psql.env("PGPASSWORD", PASSWORD))?;
+        let rows = process::output(psql.env("PGPASSWORD", password))?;
         Ok(rows.lines().map(str::to_owned).collect())
     }
 

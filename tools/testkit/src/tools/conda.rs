@@ -55,6 +55,18 @@ pub(super) const UTILITY_PROVIDERS: Packages = Packages::new(
 );
 pub(super) const KUBERNETES_PROVIDER: Packages =
     Packages::new("kubernetes-provider", &["terraform-provider-kubernetes==3.1.0"]);
+pub(super) const HELM_PROVIDER: Packages = Packages::new(
+    "helm-provider",
+    &["terraform-provider-helm==3.1.2", "terraform-provider-http==3.6.0"],
+);
+pub(super) const TRIAL_PROVIDERS: Packages = Packages::new(
+    "trial-providers",
+    &[
+        "terraform-provider-dns==3.5.0",
+        "terraform-provider-kubectl==2.1.3",
+        "terraform-provider-restapi==3.0.0",
+    ],
+);
 pub(super) const AWS_PROVIDER: Packages = Packages::new("aws-provider", &["terraform-provider-aws==6.46.0"]);
 pub(super) const COMPARISON_PROVIDERS: Packages = Packages::new(
     "comparison-providers",

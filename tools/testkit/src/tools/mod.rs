@@ -75,6 +75,10 @@ pub enum Group {
     Quickstart,
     /// A mirror with only the kubernetes provider.
     KubernetesProvider,
+    /// A mirror with the providers helm and http.
+    HelmProvider,
+    /// A mirror with the providers dns, kubectl and restapi.
+    TrialProviders,
     /// cargo-nextest, which runs the tests.
     Nextest,
     /// axe-core, Biome and TypeScript, which check the console, with Node.js.
@@ -114,6 +118,12 @@ impl Group {
             }
             Group::KubernetesProvider => {
                 files.insert("ASHLAR_KUBERNETES_MIRROR", conda::KUBERNETES_PROVIDER.plugins()?);
+            }
+            Group::HelmProvider => {
+                files.insert("ASHLAR_HELM_MIRROR", conda::HELM_PROVIDER.plugins()?);
+            }
+            Group::TrialProviders => {
+                files.insert("ASHLAR_TRIAL_MIRROR", conda::TRIAL_PROVIDERS.plugins()?);
             }
             Group::Nextest => {
                 files.insert("ASHLAR_NEXTEST", conda::NEXTEST.program("cargo-nextest")?);
