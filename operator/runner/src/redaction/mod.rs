@@ -7,8 +7,10 @@
 //! in the configuration. With a null configuration, it adds the whole result.
 //!
 //! - `secret_forms`: the credentials inside a structured secret, and the encoded forms of a secret
+//! - `line_values`: the generated values in a secret that has one setting per line, such as YAML
 //! - `public_keys`, `private_keys`: the lines that a private key shares with its public key, which are not secret
 
+mod line_values;
 mod private_keys;
 mod public_keys;
 mod secret_forms;
@@ -259,6 +261,10 @@ impl Secrets {
                 for line in text.lines() {
                     self.add_one(line.trim());
                 }
+                for value in text.lines().filter_map(line_values::generated_value) {
+                    self.add_one(value);
+                    secret_forms(value).iter().for_each(|form| self.add_one(form));
+                }
                 self.shareable
                     .extend(public_key_lines(&text).into_iter().map(str::to_owned));
             }
@@ -398,6 +404,19 @@ mod tests {
             Weak::new(),
         );
         assert!(!(redaction.redact)("cafe\u{301}-token caf\u{e9}-token").contains("token"));
+    }
+
+    #[test]
+    fn a_generated_value_of_a_yaml_secret_is_redacted_in_json_and_base64() {
+        let mut secrets = Secrets::default();
+        secrets.add(vec![
+            "kind: Secret\nstringData:\n  billing: live0aB1cD2eF3gH4i\n  stage: north\n".to_owned(),
+        ]);
+
+        assert_eq!(
+            secrets.redact(r#"{"billing":"live0aB1cD2eF3gH4i","stage":"north"} bGl2ZTBhQjFjRDJlRjNnSDRp"#),
+            r#"{"billing":"(sensitive value)","stage":"north"} (sensitive value)"#
+        );
     }
 
     #[test]

@@ -331,7 +331,7 @@ fn is_below_credential(path: &[String], value: &str) -> bool {
 ///
 /// Names, addresses and UUIDs do not qualify. They do not mix digits with both cases, and have separators that a
 /// hexadecimal key lacks.
-fn looks_generated(text: &str) -> bool {
+pub(super) fn looks_generated(text: &str) -> bool {
     let classes = [u8::is_ascii_digit, u8::is_ascii_lowercase, u8::is_ascii_uppercase];
     let has_all_classes = classes.iter().all(|class| text.as_bytes().iter().any(class));
     let is_base64 = || {
