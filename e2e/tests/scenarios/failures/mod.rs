@@ -2,4 +2,5 @@
 
 mod generated_values;
 mod missing_objects;
+mod real;
 mod updates;
