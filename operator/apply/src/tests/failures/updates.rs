@@ -116,6 +116,24 @@ fn the_repeated_change_is_not_drift_and_is_planned_without_a_refresh_too() {
 }
 
 #[test]
+fn a_read_only_attribute_that_the_failed_update_has_changed_is_not_drift() {
+    let edit = ["b", "1", "new"];
+    for refresh in [true, false] {
+        let failure = Failure {
+            writes: 3,
+            response: Response::Prior,
+        };
+        let mut stack = after_failure(edit, failure);
+        stack.server().reads_by_name = true;
+        stack.options.refresh = refresh;
+
+        let plan = stack.planned(&module(edit));
+        assert_eq!(plan.drift.len(), 0);
+        assert_eq!(plan.changes[0].before.attr("status"), Some(Value::string("b")));
+    }
+}
+
+#[test]
 fn a_rename_to_a_name_that_is_taken_never_adopts_the_other_object() {
     for (response, reads_by_name) in Response::ALL
         .into_iter()

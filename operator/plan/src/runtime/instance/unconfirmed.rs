@@ -5,6 +5,9 @@
 //! attribute is written again. That is the old value if the edit still stands, and the new one if it was reverted.
 //!
 //! None of these values counts as drift, so the changes have the same cause as in the plan whose apply failed.
+//! Nor does a read-only attribute, which the update may have changed too. Its dependents then follow from the same cause.
+
+use std::sync::Arc;
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_state::{Object, UnconfirmedUpdate};
@@ -19,7 +22,7 @@ use crate::model::{Action, Options};
 
 impl Instance<'_, '_> {
     /// Like [`Self::plan_managed`], for a `stored` object with an unconfirmed update. It reads the object even if the
-    /// plan does not refresh, but then takes only the changed attributes from the result.
+    /// plan does not refresh, but then takes only the changed and read-only attributes from the result.
     pub(crate) async fn plan_unconfirmed(
         &self,
         stored: &Object,
@@ -44,11 +47,12 @@ impl Instance<'_, '_> {
                 .await;
         };
         let doubts = reader.doubts(&versions, &found).await;
+        let affected = self.affected_attributes(&versions.changed);
 
         let current = if options.refresh {
             found.current.clone()
         } else {
-            with_attributes(&found.version, select(&found.current.value, &versions.changed))
+            with_attributes(&found.version, select(&found.current.value, &affected))
         };
         let options = Options {
             refresh: false,
@@ -66,7 +70,7 @@ impl Instance<'_, '_> {
         let Some(refreshed) = &mut outcome.refreshed else {
             return Ok(outcome);
         };
-        let changed = select(&refreshed.value, &versions.changed);
+        let changed = select(&refreshed.value, &affected);
         outcome.previous = Some(with_attributes(&found.version, changed));
         if is_in_doubt {
             self.attach_record(refreshed, &doubts)?;
@@ -75,6 +79,13 @@ impl Instance<'_, '_> {
             }
         }
         Ok(outcome)
+    }
+
+    /// The attributes that the update was to change, and those that only the provider sets.
+    fn affected_attributes(&self, changed: &[Arc<str>]) -> Vec<Arc<str>> {
+        let attributes = self.schema.block.attributes.iter();
+        let read_only = attributes.filter(|(_, attribute)| attribute.computed && !attribute.optional);
+        read_only.map(|(name, _)| name).chain(changed).cloned().collect()
     }
 
     /// Records the remaining doubts with the refreshed object, so that they last until an update succeeds.
