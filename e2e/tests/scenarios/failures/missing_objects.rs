@@ -157,3 +157,20 @@ fn a_destroy_reads_missing_objects_again() -> Result<()> {
     assert_eq!(app.objects()?, "");
     Ok(())
 }
+
+#[test]
+fn a_replacement_whose_failed_deletion_took_effect_is_completed_under_report() -> Result<()> {
+    let module = |clay: &str| pot("a", &format!("clay = \"{clay}\"")) + &pots("other");
+    let spec = json!({"retryInterval": "1h", "driftDetection": {"mode": "Report"}});
+    let app = Unattended::start("lost-deletion", &module("red"), spec)?;
+    let world = &app.namespace().world;
+
+    world.faults(&json!([{"op": "delete", "key": "a"}]))?;
+    assert_eq!(ready(&app.push(&module("white"))?), "ApplyFailed");
+    world.break_pot("pot-a-1")?;
+    world.recover()?;
+
+    assert_eq!(ready(&app.reconcile()?), "Applied");
+    assert_eq!(app.attribute("pot-a-2", "clay")?, "white");
+    Ok(())
+}
