@@ -71,6 +71,8 @@ enum Case {
     Destinations,
     /// `status.internal`, the checks of a Run, the condition `OutdatedCRD`, and a Job's report of a prevented destroy.
     Bookkeeping,
+    /// An unconfirmed update, the kept record of a missing object, recurring changes, and when problems began.
+    Failures,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -113,6 +115,7 @@ fn main() -> Result<()> {
             Case::Checks => operator::checks::record,
             Case::Destinations => operator::destinations::record,
             Case::Bookkeeping => operator::bookkeeping::record,
+            Case::Failures => operator::failures::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

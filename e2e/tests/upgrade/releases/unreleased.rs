@@ -1,4 +1,4 @@
-//! The sets `v12` and `v13`, whose formats belong to no release yet.
+//! The sets `v12` to `v14`, whose formats belong to no release yet.
 
 use anyhow::Result;
 
@@ -15,4 +15,10 @@ fn upgrade_v12_bound_destinations_keep_their_effect() -> Result<()> {
 #[test]
 fn upgrade_v13_internal_facts_and_recorded_checks_keep_their_effect() -> Result<()> {
     run("v13/bookkeeping", operator::bookkeeping::check)
+}
+
+// Guards: format v14/failures
+#[test]
+fn upgrade_v14_failed_and_recurring_changes_are_remembered() -> Result<()> {
+    run("v14/failures", operator::failures::check)
 }

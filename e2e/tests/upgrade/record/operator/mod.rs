@@ -4,6 +4,7 @@ pub(crate) mod bookkeeping;
 pub(crate) mod change_reviews;
 pub(crate) mod checks;
 pub(crate) mod destinations;
+pub(crate) mod failures;
 pub(crate) mod fleet;
 pub(crate) mod gitops;
 pub(crate) mod holds;
