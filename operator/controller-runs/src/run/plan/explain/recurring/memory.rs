@@ -124,7 +124,7 @@ pub(in crate::run::plan::explain) fn hash_inputs(plan: &Plan, bundle: &Bundle, k
         variables += &format!("{name}={} ", keyed_hash(key, value));
     }
 
-    let lineage = plan.previous_state.lineage.as_bytes();
+    let lineage = plan.prior_state.lineage.as_bytes();
     InputHashes {
         source: format!("{:.16}", keyed_bytes(lineage, &source)),
         variables: format!("{:.16}", keyed_bytes(key, variables.as_bytes())),
