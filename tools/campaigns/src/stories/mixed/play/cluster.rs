@@ -86,10 +86,11 @@ impl Play<'_> {
             self.facts.approved_hosts.push(plan.host.clone());
         }
 
-        self.facts.database.is_approved |= verb == "approve" && self.options.database.stack == Some(stack);
+        let has_database = self.options.database.stack == Some(stack);
+        self.facts.database.is_approved |= verb == "approve" && has_database;
 
         let has_moved = stack == Stack::App && plan.host != self.provider_host;
-        let path = self.workspace(stack);
+        let (path, digest) = (self.workspace(stack), plan.digest.clone());
 
         let mut command = self.environment.testbed.plugin_command(self.namespace(stack));
         command.args([verb, &self.names[&stack], "--yes", "--digest", &plan.digest]);
@@ -99,10 +100,19 @@ impl Play<'_> {
             None => self.merged_deletions.clear(),
         }
         sleep(DECISION_INTERVAL);
-        self.write(|api| match process::output(&mut command) {
-            // The plugin fails if it sees that the apply has found another host.
-            Err(_) if has_moved && api.get(&path)?["status"]["approval"]["state"] == "Superseded" => Ok(()),
-            result => result.map(drop),
+        self.write(|api| {
+            // The plugin fails if it sees that the apply has found another host, or an object that was missing.
+            let plan = api.get(&path)?["status"]["plan"].take();
+            let may_lack_object =
+                has_database && (plan["kind"] == "Destroy" || plan["summary"]["drift"] != 0);
+            let is_superseded = |status: &Value| {
+                let is_replaced = status["plan"]["digest"] != digest && status["lastAppliedPlan"] != digest;
+                (has_moved || may_lack_object) && (status["approval"]["state"] == "Superseded" || is_replaced)
+            };
+            match process::output(&mut command) {
+                Err(_) if is_superseded(&api.get(&path)?["status"]) => Ok(()),
+                result => result.map(drop),
+            }
         })
     }
 
