@@ -11,14 +11,39 @@ const VERSIONS: [&str; 10] = [
 ];
 const QUOTES: [char; 2] = ['"', '\''];
 
-/// The value in a line such as `NAME: VALUE` or `NAME=VALUE`, if it looks like a random token.
-pub(super) fn generated_value(line: &str) -> Option<&str> {
+/// The values in the lines of `text` that look like random tokens.
+///
+/// Copies of these values are masked in diffs too. So a name such as `Standard_D16s_v5` must not count, unless `text` is
+/// the manifest of a Secret.
+pub(super) fn generated_values(text: &str) -> impl Iterator<Item = &str> {
+    let is_secret_manifest = text.lines().any(|line| setting(line) == Some(("kind", "Secret")));
+    let settings = text.lines().filter_map(setting);
+    settings
+        .filter(move |(name, value)| {
+            looks_generated(value) && !is_public(name) && (is_secret_manifest || !consists_of_words(value))
+        })
+        .map(|(_, value)| value)
+}
+
+/// The name and the value in a line such as `NAME: VALUE` or `NAME=VALUE`.
+fn setting(line: &str) -> Option<(&str, &str)> {
     let (name, rest) = line.split_once([':', '='])?;
     let uncommented = rest.split_once(" #").map_or(rest, |(value, _)| value);
-    let value = uncommented.trim().trim_matches(QUOTES);
+    Some((
+        name.trim().trim_matches(QUOTES),
+        uncommented.trim().trim_matches(QUOTES),
+    ))
+}
 
-    let is_generated = looks_generated(value) && !is_public(name.trim().trim_matches(QUOTES));
-    is_generated.then_some(value)
+/// A random token changes between digits, lower case and upper case at about 60% of its characters. Words rarely do.
+fn consists_of_words(value: &str) -> bool {
+    let characters = value.bytes().filter(u8::is_ascii_alphanumeric);
+    let classes: Vec<_> = characters
+        .map(|byte| (byte.is_ascii_digit(), byte.is_ascii_lowercase()))
+        .collect();
+    let changes = classes.windows(2).filter(|pair| pair[0] != pair[1]).count();
+
+    changes * 100 < classes.len() * 42 && !value.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 fn is_public(name: &str) -> bool {
@@ -49,7 +74,25 @@ mod tests {
             ("TOKEN", false),
         ] {
             let line = line.replace("TOKEN", token);
-            assert_eq!(generated_value(&line), is_found.then_some(token), "{line}");
+            assert_eq!(
+                generated_values(&line).next(),
+                is_found.then_some(token),
+                "{line}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_name_with_digits_counts_only_in_the_manifest_of_a_secret() {
+        for name in [
+            "Standard_D16s_v5",
+            "Standard_NC24ads_A100_v4",
+            "KarpenterNodeRole-eks1",
+            "ELBSecurityPolicy-TLS13-1-2-2021-06",
+        ] {
+            let count =
+                |kind: &str| generated_values(&format!("kind: {kind}\ndata:\n  choice: {name}")).count();
+            assert_eq!([count("ConfigMap"), count("Secret")], [0, 1], "{name}");
         }
     }
 }

@@ -261,7 +261,7 @@ impl Secrets {
                 for line in text.lines() {
                     self.add_one(line.trim());
                 }
-                for value in text.lines().filter_map(line_values::generated_value) {
+                for value in line_values::generated_values(&text) {
                     self.add_one(value);
                     secret_forms(value).iter().for_each(|form| self.add_one(form));
                 }
