@@ -155,8 +155,9 @@ fn with_current_version(rendered: &str) -> Result<String> {
     Ok(text)
 }
 
-/// Removes the prose, the dashboard panels and the expressions of admission policies and alerts, which may be rewritten.
-/// Other tests check the effect of those expressions. Expands the Pod template of Jobs, so that it can gain fields.
+/// Removes the prose, the dashboard panels and the expressions of admission policies, which may be rewritten. Scenarios
+/// test the effect of those expressions. Expands the expressions of alerts and the Pod template of Jobs, so that they can
+/// gain terms and fields.
 fn comparable(mut object: Value) -> Value {
     match object["kind"].as_str().unwrap_or_default() {
         "ConfigMap" => object["data"] = Value::Null,
@@ -182,7 +183,7 @@ fn comparable(mut object: Value) -> Value {
             for group in items_mut(&mut object["spec"]["groups"]) {
                 for rule in items_mut(&mut group["rules"]) {
                     rule["annotations"] = Value::Null;
-                    rule["expr"] = Value::Null;
+                    rule["expr"] = terms(rule["expr"].as_str().unwrap_or_default());
                 }
             }
         }
@@ -201,6 +202,15 @@ fn comparable(mut object: Value) -> Value {
         _ => {}
     }
     object
+}
+
+/// An object whose keys are the metrics, matchers, labels, operators and thresholds of a PromQL expression.
+fn terms(expression: &str) -> Value {
+    let terms = expression.split(|letter: char| letter.is_whitespace() || "(){}[],".contains(letter));
+    terms
+        .filter(|term| !term.is_empty())
+        .map(|term| (term, true))
+        .collect()
 }
 
 fn items_mut(value: &mut Value) -> impl Iterator<Item = &mut Value> {

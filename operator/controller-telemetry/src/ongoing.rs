@@ -3,7 +3,7 @@
 //! The conditions cannot show that, because each retry or new plan replaces them. The reconciler therefore stores an
 //! [`Ongoing`] in the status, where it outlasts restarts and changes of replica. Only metrics read that record.
 
-use ashlar_api::Reason;
+use ashlar_api::{PlanKind, Reason, Standing};
 use ashlar_controller_model::reporting::{
     bookkeeping::{Ongoing, OngoingProblem},
     time::status_time,
@@ -29,7 +29,7 @@ pub fn advance(earlier: &Ongoing, view: StatusView<'_>, now: Timestamp) -> Ongoi
         None => earlier
             .approval_since
             .clone()
-            .filter(|_| view.may_need_approval()),
+            .filter(|since| view.may_need_approval() && !is_of_ended_operation(since.0, view)),
     };
 
     let lock_since = if class.is_some_and(ReasonClass::awaits_state_lock) {
@@ -47,6 +47,13 @@ pub fn advance(earlier: &Ongoing, view: StatusView<'_>, now: Timestamp) -> Ongoi
         lock_since,
         is_wait_explained,
     }
+}
+
+/// Whether the wait for approval that began at `since` was only that of an Operation, which has been applied.
+fn is_of_ended_operation(since: Timestamp, view: StatusView<'_>) -> bool {
+    view.fields().plan.as_ref().is_some_and(|plan| {
+        plan.kind == PlanKind::Operation && plan.standing != Standing::Pending && since >= plan.created_at.0
+    })
 }
 
 fn next_problem(

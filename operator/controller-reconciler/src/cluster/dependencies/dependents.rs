@@ -17,7 +17,7 @@ use ashlar_controller_model::{
 use ashlar_store::{StateOwner, kube::StateEntry};
 use kube::{Client, ResourceExt};
 
-use super::key_of;
+use super::{key_of, readiness::explains_wait};
 use crate::cluster::{
     requests::{api_errors::failed_to, outline},
     state_users::list_states,
@@ -42,6 +42,8 @@ struct Node {
     may_have_resources: bool,
     /// Whether the Workspace is in `Destroy` mode, or is being deleted with the policy `Destroy`.
     is_destroyed: bool,
+    /// Whether that destroy either ends or raises an alert of its own. A targeted or suspended one may do neither.
+    is_ending: bool,
     /// Whether this is a state that was handed over and has no Workspace yet. The key then has the name of its Secret.
     is_handed_over: bool,
 }
@@ -89,6 +91,9 @@ impl Node {
             writes: output_objects(spec),
             may_have_resources: has_resources || has_run || has_state_elsewhere(workspace),
             is_destroyed: is_destroyed(workspace),
+            is_ending: is_destroyed(workspace)
+                && explains_wait(workspace)
+                && (workspace.metadata.deletion_timestamp.is_some() || !spec.suspend),
             is_handed_over: false,
             key,
         }
@@ -107,6 +112,7 @@ impl Node {
             writes: BTreeSet::new(),
             may_have_resources: true,
             is_destroyed: false,
+            is_ending: false,
             is_handed_over: true,
         })
     }
@@ -391,7 +397,7 @@ fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, Un
         if !would_deadlock {
             workspaces.insert(shown.clone());
         }
-        if !node.is_destroyed {
+        if !node.is_ending {
             staying.insert(shown.clone());
         }
     }

@@ -64,9 +64,5 @@ pub(super) fn explains_wait(dependency: &Workspace) -> bool {
     let view = StatusView::of(dependency);
     let has_finalizer = dependency.finalizers().iter().any(|name| name == FINALIZER);
 
-    if view.is_deleted() || view.ready().is_none() {
-        has_finalizer
-    } else {
-        !view.is_healthy()
-    }
+    has_finalizer && (view.is_deleted() || !view.is_healthy())
 }

@@ -48,6 +48,7 @@ async fn a_dependent_has_a_problem_only_if_its_dependency_does_not_explain_the_w
         ("Planning", unmanaged, true),
         ("Planning", json!({"status": null}), false),
         ("ApplyFailed", released, true),
+        ("ApplyFailed", json!({"metadata": {"finalizers": null}}), true),
         ("Suspended", json!({}), false),
     ] {
         put_other(&fixture, reason, &patch);
@@ -62,9 +63,15 @@ async fn a_destroy_has_a_problem_unless_its_dependents_are_destroyed_too() {
     fixture.edit(json!({"deletionPolicy": "Destroy"}));
     fixture.delete();
 
-    for (mode, expected) in [("Manage", Some("DependentsExist")), ("Destroy", None)] {
-        let patch = json!({"spec": {"mode": mode, "dependsOn": [{"name": "app"}]}});
-        put_other(&fixture, "AwaitingApproval", &patch);
+    // The last dependent has destroyed only its targets.
+    for (mode, reason, expected) in [
+        ("Manage", "AwaitingApproval", Some("DependentsExist")),
+        ("Destroy", "AwaitingApproval", None),
+        ("Destroy", "Suspended", Some("DependentsExist")),
+        ("Destroy", "Destroyed", Some("DependentsExist")),
+    ] {
+        let spec = json!({"mode": mode, "suspend": reason == "Suspended", "dependsOn": [{"name": "app"}]});
+        put_other(&fixture, reason, &json!({"spec": spec}));
         assert_contains(fixture.held().await, "False/DependentsExist");
         assert_eq!(problem(&fixture).as_deref(), expected);
     }

@@ -31,6 +31,7 @@ fn node(text: &str) -> Node {
         writes: secrets("writes:"),
         may_have_resources: !words.contains(&"empty"),
         is_destroyed: words.contains(&"destroyed"),
+        is_ending: false,
         is_handed_over: words.contains(&"handed-over"),
     }
 }
