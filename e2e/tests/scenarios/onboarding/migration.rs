@@ -1,6 +1,6 @@
 //! Follows `docs/migration.md`, by running its shell blocks against states that Terraform and OpenTofu wrote.
 
-use std::{env, fs, os::unix::fs::symlink, process::Command};
+use std::{env, fs, os::unix::fs::symlink, process::Command, thread::sleep};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, output};
@@ -8,7 +8,10 @@ use ashlar_testkit::{layout, object_server::ObjectServer, release, tools};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{backend_server::BackendServer, team::assert_fails};
+use crate::{
+    backend_server::BackendServer,
+    team::{ACTIVATION_DELAY, assert_fails},
+};
 
 const MODULE: &str = r#"
 variable "prefix" { default = "a" }
@@ -43,6 +46,9 @@ impl<'a> Shell<'a> {
             directory.path().join("backend.tf"),
             format!("terraform {{\n{backend}\n}}\n"),
         )?;
+
+        // The scripts create Operations.
+        sleep(ACTIVATION_DELAY);
         Ok(Self { namespace, directory })
     }
 
