@@ -40,6 +40,11 @@ fn a_retry_or_a_correction_does_not_split_a_generated_password() -> Result<()> {
         .faults(&json!([{"op": "create", "key": "made-client"}, {"op": "create", "key": "stored-client"}]))?;
     assert_eq!(ready(&app.push(&module([1, 1]))?), "ApplyFailed");
     world.recover()?;
+
+    // The plan is still a retry after others that lack its changes.
+    app.edit(json!({"mode": "Observe", "plan": {"exclude": ["kilnv5_role.made-client", "kilnv5_role.stored-client"]}}))?;
+    app.edit(json!({"mode": "Manage"}))?;
+    app.edit(json!({"plan": {"exclude": null}}))?;
     let workspace = app.reconcile()?;
     assert_eq!(ready(&workspace), "AwaitingApproval");
     assert_eq!(holds(&workspace), held);

@@ -33,6 +33,9 @@ fn a_failed_or_cancelled_recreation_keeps_the_record() -> Result<()> {
     }
     assert_eq!(ready(&app.reconcile()?), "ApplyFailed");
     assert_warning(&app.reconcile()?, "did not recreate kiln_pot.a, kiln_pot.b");
+    app.edit(json!({"mode": "Observe"}))?;
+    assert_eq!(ready(&app.reconcile()?), "AwaitingApproval");
+    app.edit(json!({"mode": "Manage"}))?;
     assert_recovers()?;
 
     world.begin_outage("a", OutageDeletes::Fail)?;
@@ -135,6 +138,13 @@ fn a_replacement_that_only_follows_a_missing_object_needs_approval() -> Result<(
     app.decide("bob", "approve")?;
     app.namespace().wait_reason(NAME, "Applied")?;
     assert_eq!(app.objects()?, "pot-a-2 pot-b-2");
+
+    // `Observe` mode removes the object from the state, but its dependent is still protected.
+    app.edit(json!({"mode": "Observe"}))?;
+    world.break_pot("pot-a-2")?;
+    assert_eq!(ready(&app.reconcile()?), "Observed");
+    let workspace = app.edit(json!({"mode": "Manage"}))?;
+    assert_eq!(holds(&workspace), ["FollowsMissingObject: delete kiln_pot.b"]);
     Ok(())
 }
 

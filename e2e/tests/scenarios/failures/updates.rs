@@ -17,6 +17,7 @@ fn three_roles(version: u32) -> String {
     role("limited", &format!("connection_limit = {version}"))
         + &role("stored", &format!("password = \"secret-{version}\""))
         + &role("written", &write_only)
+        + "output \"password\" {\n  value = kilnv5_role.stored.password\n  sensitive = true\n}\n"
 }
 
 // Guards: guarantee a-failed-update-is-not-done
@@ -26,7 +27,7 @@ fn a_failed_edit_is_applied_under_report_and_ignore() -> Result<()> {
     let app = Unattended::start(
         "failed-edit",
         &three_roles(1),
-        json!({"driftDetection": detection}),
+        json!({"driftDetection": detection, "outputs": {"secretRef": {"name": "login"}}}),
     )?;
     let (namespace, world) = (app.namespace(), &app.namespace().world);
 
@@ -42,6 +43,14 @@ fn a_failed_edit_is_applied_under_report_and_ignore() -> Result<()> {
     );
     assert_warning(&workspace, "cannot read these attributes: password.");
     assert!(!workspace["status"].to_string().contains("secret-"));
+    let published = || {
+        namespace.kubectl(&[
+            "get",
+            "secret/login",
+            "-o=go-template={{base64decode .data.password}}",
+        ])
+    };
+    assert_eq!(published()?, "secret-1");
 
     let terraform = Terraform::new(namespace, NAME, &kiln::with_providers(&three_roles(2)))?;
     assert!(terraform.run(&["show"])?.contains("kilnv5_role.stored"));
@@ -52,6 +61,7 @@ fn a_failed_edit_is_applied_under_report_and_ignore() -> Result<()> {
     assert_eq!(world.role("stored")?.password, "secret-2");
     assert_eq!(world.role("written")?.password, "hidden-2");
     assert_eq!(ready(&app.reconcile()?), "NoChanges");
+    assert_eq!(published()?, "secret-2");
     assert!(!terraform.run(&["state", "pull"])?.contains("ashlar_"));
     Ok(())
 }
@@ -120,7 +130,15 @@ fn a_failed_correction_stays_one_and_an_excluded_update_blocks_readiness() -> Re
     assert_eq!(condition(&workspace, "Drifted").as_deref(), Some("True"));
     assert_eq!(world.count("start", "update", "db")?, 1);
 
+    // `Observe` mode does not make the failed edit look like one that was applied.
     assert_eq!(ready(&app.push(&module("new"))?), "ApplyFailed");
+    app.edit(json!({"mode": "Observe"}))?;
+    assert_eq!(ready(&app.reconcile()?), "UpdateUnconfirmed");
+    app.edit(json!({"mode": "Manage"}))?;
+    let workspace = app.reconcile()?;
+    assert_eq!(ready(&workspace), "ApplyFailed");
+    assert!(workspace["status"]["plan"]["recurring"].is_null());
+
     let workspace = app.edit(json!({"plan": {"targets": ["kiln_pot.a"]}}))?;
     assert_eq!(ready(&workspace), "UpdateUnconfirmed", "{workspace:#}");
     assert!(message(&workspace, "Ready").contains("kilnv5_role.db"));

@@ -64,6 +64,22 @@ fn a_recurring_change_is_named_and_is_not_an_edit() -> Result<()> {
 }
 
 #[test]
+fn ignored_drift_stays_after_the_first_apply_and_in_a_recreated_workspace() -> Result<()> {
+    let spec = json!({"driftDetection": {"ignore": [{"address": "kiln_pot.a"}]}});
+    let app = Unattended::start("first", &(pots("a") + ALWAYS), spec.clone())?;
+
+    app.drift("pot-a-1", "glaze", json!("blue"))?;
+    assert_eq!(ready(&app.reconcile()?), "Applied");
+    assert_eq!(app.attribute("pot-a-1", "glaze")?, "blue");
+
+    app.namespace().kubectl(&["delete", "workspace", NAME])?;
+    app.create_with(spec)?;
+    app.namespace().wait_reason(NAME, "Applied")?;
+    assert_eq!(app.attribute("pot-a-1", "glaze")?, "blue");
+    Ok(())
+}
+
+#[test]
 fn a_new_token_or_plan_time_recurs_and_a_changed_data_source_does_not() -> Result<()> {
     let app = Unattended::start(
         "tokens",
@@ -164,6 +180,16 @@ fn repeated_outside_edits_are_drift_and_a_renewal_is_not_an_outside_edit() -> Re
         message(&workspace, "Drifted"),
         "A renewal is due, so the provider asks to replace kilnv5_cert.site."
     );
-    assert_warning(&workspace, "the replacement waits for an approval");
+    assert_warning(
+        &workspace,
+        "kilnv5_cert.site. The provider reports that a renewal is due",
+    );
+
+    let workspace = app.edit(json!({"driftDetection": {"ignore": [{"address": "kilnv5_cert.*"}]}}))?;
+    assert_eq!(ready(&workspace), "NoChanges");
+    assert_warning(
+        &workspace,
+        "kilnv5_cert.site. The provider reports that a renewal is due",
+    );
     Ok(())
 }

@@ -13,10 +13,10 @@ use ashlar_plan::{
     unknown_as_null,
 };
 use ashlar_port::{AppliedObject, Provider, ProviderResponse, is_outcome_known};
-use ashlar_state::{Status, UnconfirmedUpdate};
+use ashlar_state::Status;
 use ashlar_value::{Mark, Path, Value, schema::Block};
 
-use super::context::ApplyContext;
+use super::{attempt::Attempt, context::ApplyContext};
 use crate::state_writer::Effects;
 
 /// A create or update that has been planned again and is ready to be applied.
@@ -38,7 +38,7 @@ impl ApplyContext<'_> {
         &self,
         write: &PreparedWrite<'_, '_>,
         response: ProviderResponse<AppliedObject>,
-        attempt: Option<&UnconfirmedUpdate>,
+        attempt: Option<&Attempt>,
         diags: &mut Diags,
     ) -> Result<DecodedObject, Diags> {
         let PreparedWrite {
@@ -112,7 +112,7 @@ impl ApplyContext<'_> {
         }
         let mut object = to_object(&stored, instance.schema)?;
         if let (Some(attempt), CallStatus::Failed) = (attempt, call) {
-            object = attempt.attach_to(&object)?.into();
+            object = attempt.after_failure(&object)?.into();
         }
         self.state_writer
             .record_outcome(&change.address, None, &change.provider, Some(object), effects)

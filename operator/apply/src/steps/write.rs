@@ -120,8 +120,9 @@ impl ApplyContext<'_> {
                     display_id(&instance.schema.block, &change.before),
                 )
             };
-            let attempt = self.attempt(&write)?;
-            let call = self.call_apply(provider, change, activity, id, request, attempt.as_ref());
+            let attempt = self.attempt(&write).await?;
+            let update = attempt.as_ref().map(|attempt| &attempt.update);
+            let call = self.call_apply(provider, change, activity, id, request, update);
             let (response, reporter) = call.await?;
             progress = Some(reporter);
 

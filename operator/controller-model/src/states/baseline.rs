@@ -105,6 +105,19 @@ pub struct Baseline {
     /// The [`record_hash`] of each missing object. The state keeps such a record until the object is recreated.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub kept_records: BTreeSet<String>,
+    /// The apply that a later plan retries, unless the status shows that it has succeeded. It remains through plans that
+    /// may lack its changes, such as those of `Observe` mode.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub begun_apply: Option<BegunApply>,
+}
+
+/// An apply that has begun to change objects.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BegunApply {
+    pub digest: String,
+    /// The [`limits`] of its plan.
+    pub limits: String,
 }
 
 /// Identifies the record of an object. `key` is the Workspace's hash key.
@@ -176,6 +189,13 @@ impl Baseline {
         self.once_withheld.extend(ended.take(capacity));
 
         self.suspected.retain(|name| self.withheld.contains_key(name));
+    }
+
+    /// Whether an apply has begun that is not known to have succeeded. `applied_plan` is the last one that is.
+    pub fn has_unfinished_apply(&self, applied_plan: Option<&String>) -> bool {
+        self.begun_apply
+            .as_ref()
+            .is_some_and(|begun| Some(&begun.digest) != applied_plan)
     }
 
     /// Whether `object` was missing when the last apply began, and has not been replaced since.

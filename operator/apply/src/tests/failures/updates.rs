@@ -148,6 +148,15 @@ fn a_rename_to_a_name_that_is_taken_never_adopts_the_other_object() {
             stack.server().failure = Some(Failure { writes: 0, response });
             assert!(!stack.converge(&module(["b", "1", "old"])));
         }
+
+        // Nor does that happen while the object itself is missing.
+        let own = stack.server().accounts.remove("a").unwrap();
+        assert_eq!(
+            actions(&stack.planned(&module(["b", "1", "old"]))),
+            [Action::Create]
+        );
+        stack.server().accounts.insert("a".to_owned(), own);
+
         assert!(stack.converge(&module(FIRST)));
         all.extend(accounts(FIRST));
         assert_eq!(stack.server().accounts, all);
@@ -157,13 +166,12 @@ fn a_rename_to_a_name_that_is_taken_never_adopts_the_other_object() {
 #[test]
 fn a_failed_read_does_not_lead_to_the_object_that_has_the_new_name() {
     let edit = module(["b", "1", "old"]);
-    let mut stack = Stack::applied(&module(FIRST));
-    stack.server().accounts.extend(accounts(["b", "1", "foreign"]));
-    stack.server().failure = Some(Failure {
+    let rolled_back = Failure {
         writes: 0,
         response: Response::PlannedWithNewId,
-    });
-    assert!(!stack.converge(&edit));
+    };
+    let stack = after_failure(["b", "1", "old"], rolled_back);
+    stack.server().accounts.extend(accounts(["b", "1", "foreign"]));
 
     stack.server().drops_read = true;
     assert_eq!(actions(&stack.planned(&edit)), [Action::Update]);

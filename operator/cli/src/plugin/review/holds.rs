@@ -92,6 +92,12 @@ fn remedy(workspace: &Workspace, hold: &Hold) -> String {
         Some(Reason::StateRecovered) => {
             "change the configuration so that a complete plan is empty".to_owned()
         }
+        Some(Reason::FollowsMissingObject) => {
+            format!("{} once the missing object is back", run("reconcile", &[]))
+        }
+        Some(Reason::GeneratedValueSplit) => {
+            "increase the *_wo_version argument of every resource that uses the value".to_owned()
+        }
         _ if awaits_full_plan => format!(
             "{} or wait for the next check. The latest plan lacks them, but it did not read every object",
             run("reconcile", &[])

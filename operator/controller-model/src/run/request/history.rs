@@ -1,7 +1,6 @@
 //! What a run must know about the Workspace's earlier runs.
 
 use ashlar_api::{StateStatus, WorkspaceStatus};
-use ashlar_store::Recovered;
 use serde::{Deserialize, Serialize};
 
 use crate::states::{state_conflict, state_record::StateRecord};
@@ -19,9 +18,6 @@ pub struct History {
     /// Whether `last_applied` is the fallback plan, and therefore was never applied.
     #[serde(default)]
     pub has_only_fallback: bool,
-    /// Whether the last apply failed, was cancelled or was interrupted, and no plan has been empty since.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_unfinished_apply: bool,
     /// The digest of an interrupted plan whose approval can cover its remaining changes.
     #[serde(default)]
     pub interrupted: Option<String>,
@@ -64,11 +60,6 @@ pub fn last_applied(status: &WorkspaceStatus) -> Option<String> {
 }
 
 impl History {
-    /// Whether the last apply to `stored` may not have succeeded. A status that was lost does not show how it ended.
-    pub fn may_have_unfinished_apply(&self, stored: &Recovered) -> bool {
-        self.has_unfinished_apply || (self.last_applied.is_none() && stored.begun.is_some())
-    }
-
     /// The digest of the last plan that was really applied (`status.lastAppliedPlan`). It is never the fallback plan.
     pub fn applied_plan(&self) -> Option<&String> {
         if self.has_only_fallback {
@@ -85,10 +76,6 @@ impl History {
             expected_state: state_conflict::expected(status).cloned(),
             last_applied: last_applied(status),
             has_only_fallback: status.last_applied_plan.is_none() && status.fallback_plan.is_some(),
-            has_unfinished_apply: status
-                .conditions
-                .iter()
-                .any(|condition| condition.type_ == "Applied" && condition.status == "False"),
             record: StateRecord::of(status),
             elsewhere: None,
             is_read_only: false,

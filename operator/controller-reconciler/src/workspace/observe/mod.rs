@@ -57,7 +57,7 @@ use self::{
     stages::{contents, facts, finished_run, requests, tracking},
 };
 use super::{
-    observation::{Observation, task::Task},
+    observation::{Correction, Observation, task::Task},
     operations::queue::Queue,
     read::{Decisions, Snapshot, state_keys::StateKeys},
 };
@@ -127,7 +127,12 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let mut tracked = tracking::update(&subject, &mut status, &mut resolved, &operations);
     let observation = facts::collect(&subject, &mut status, &resolved, &operations, &mut tracked);
 
+    // After a failed update, an output can have a value that never took effect. A plan that leaves the Workspace ready has
+    // confirmed the update.
+    let is_confirmed =
+        observation.state.unconfirmed.is_empty() || observation.correction == Correction::Withheld;
     let publishes = publishes_outputs(&observation)
+        && is_confirmed
         && !backend::delays_outputs(&subject.workspace.spec, &status, &observation.state);
 
     Observed {

@@ -38,7 +38,12 @@ use ashlar_controller_model::{
     },
     settings::inputs::RunInputs,
     sources::bundle::Bundle,
-    states::{baseline::Baseline, replica::ReplicaReport, state::plan_basis, state_record::StateRecord},
+    states::{
+        baseline::{Baseline, BegunApply, limits},
+        replica::ReplicaReport,
+        state::plan_basis,
+        state_record::StateRecord,
+    },
 };
 use ashlar_diag::Sources;
 use ashlar_plan::{Action, Change, Plan};
@@ -224,7 +229,16 @@ async fn apply(
     } else {
         Attempt::new(format!("{:?} {}", plan.options.mode, params.inputs_digest))
     };
-    let record = initial_record(session, locked, notes.baseline);
+    let mut baseline = notes.baseline;
+    if let Some(baseline) = &mut baseline
+        && plan.options.mode != ashlar_plan::Mode::RefreshOnly
+    {
+        baseline.begun_apply.get_or_insert_with(|| BegunApply {
+            digest: params.digest.clone(),
+            limits: limits(&session.settings.plan),
+        });
+    }
+    let record = initial_record(session, locked, baseline);
     let start = ApplyStart {
         session,
         locked,

@@ -78,9 +78,56 @@ pub async fn object_exists(
     Ok(reader.locate(&reader.versions(stored).await?).await?.is_some())
 }
 
+/// The attributes that the update from `before` to `attempted` renames, and whose new value may already select another
+/// object. Call this before the update: afterwards, that object cannot be told from a rename that took effect.
+pub async fn taken_names(
+    engine: &Engine<'_>,
+    provider: &dyn Provider,
+    address: &ResourceInstance,
+    schema: &Schema,
+    [before, attempted]: [&DecodedObject; 2],
+) -> Vec<Arc<str>> {
+    let reader = Reader {
+        engine,
+        provider,
+        address,
+        schema,
+        body: None,
+    };
+    let versions = Versions::new(before.clone(), before.clone(), attempted.clone());
+    let mut candidates = versions.renamed(&schema.block);
+    if candidates.is_empty() {
+        let name = versions.changed.iter().find(|name| &***name == "name");
+        candidates.extend(name.map(|name| (name.clone(), attempted.clone())));
+    }
+
+    let mut taken = Vec::new();
+    for (name, version) in candidates {
+        let is_free = match reader.read(&version).await {
+            Ok(found) => found.is_none_or(|found| !has_same(&found.current.value, &attempted.value, &name)),
+            Err(_) => false,
+        };
+        if !is_free {
+            taken.push(name);
+        }
+    }
+    taken
+}
+
 impl Versions {
-    /// The versions that a rename may have produced without returning its new ID.
-    fn renamed(&self, block: &Block) -> Vec<DecodedObject> {
+    fn new(before: DecodedObject, returned: DecodedObject, attempted: DecodedObject) -> Self {
+        let mut changed = attribute_names(&before.value);
+        changed.retain(|name| !has_same(&before.value, &attempted.value, name));
+        Self {
+            before,
+            returned,
+            attempted,
+            changed,
+        }
+    }
+
+    /// The versions that a rename may have produced without returning its new ID, each with the renamed attribute.
+    fn renamed(&self, block: &Block) -> Vec<(Arc<str>, DecodedObject)> {
         let text = |object: &DecodedObject, name: &str| Some(object.value.attr(name)?.as_str()?.to_string());
         let computed = block.attributes.iter();
         let computed =
@@ -98,7 +145,7 @@ impl Versions {
                 for id in replacements(id, &old, &new) {
                     let mut attributes = select(&self.attempted.value, [name]);
                     attributes.insert(Arc::clone(id_name), Value::string(id));
-                    versions.push(with_attributes(&self.before, attributes));
+                    versions.push((name.clone(), with_attributes(&self.before, attributes)));
                 }
             }
         }
@@ -130,21 +177,12 @@ impl Reader<'_, '_> {
             ),
             None => (returned.clone(), returned.clone()),
         };
-
-        let mut changed = attribute_names(&before.value);
-        changed.retain(|name| !has_same(&before.value, &attempted.value, name));
-        Ok(Versions {
-            before,
-            returned,
-            attempted,
-            changed,
-        })
+        Ok(Versions::new(before, returned, attempted))
     }
 
     /// Reads the object with one version after another, until it is found.
     ///
-    /// The version before the update comes first. A rename can fail because another object has the new name, and the
-    /// later versions would then find that object.
+    /// The version before the update comes first, because another object can have taken the new name since.
     pub(super) async fn locate(&self, versions: &Versions) -> Result<Option<Located>, Diags> {
         let Versions {
             before,
@@ -186,7 +224,7 @@ impl Reader<'_, '_> {
         }
 
         // These IDs are guesses, so an error says nothing about the object.
-        for version in versions.renamed(&self.schema.block) {
+        for (_, version) in versions.renamed(&self.schema.block) {
             if let Ok(Some(found)) = self.read(&version).await {
                 return Ok(Some(found));
             }

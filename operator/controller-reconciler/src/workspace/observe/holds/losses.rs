@@ -8,9 +8,9 @@
 //! - `FollowsMissingObject`: the plan destroys existing objects only because another one is missing.
 //! - `GeneratedValueSplit`: a retry or a drift correction writes a generated value to only some of its users.
 //!
-//! Every plan decides about the last two again, so they hold only changes of the latest plan.
+//! Every plan that can change objects decides about the last two again, so they hold only changes of that plan.
 
-use ashlar_api::{Reason, WorkspaceStatus};
+use ashlar_api::{PlanKind, Reason, WorkspaceStatus};
 use ashlar_controller_model::{changes::change_set, run::result::PlanContents};
 use jiff::Timestamp;
 
@@ -46,6 +46,13 @@ pub(super) fn hold(status: &mut WorkspaceStatus, contents: &PlanContents, now: T
     let of_files = begin::new(Reason::FilesLost, None, &contents.lost_files, now);
     begin::add(status, of_files);
 
+    if status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.kind == PlanKind::Refresh)
+    {
+        return;
+    }
     for (reason, changes) in [
         (Reason::FollowsMissingObject, &contents.following_missing),
         (Reason::GeneratedValueSplit, &contents.splitting_values),

@@ -61,8 +61,8 @@ fn message(hold: &Hold, changes: &ChangeSet) -> String {
         Some(Reason::StateAdopted) => format!("After adopting another tool's state, the plan would {list}."),
         Some(Reason::StateRecovered) => format!("After a recovery{by_user}, the plan would {list}."),
         Some(Reason::ObjectsMissing) => format!(
-            "A provider did not find objects after its inputs changed, or found none of several, so the plan \
-             would {list}."
+            "A provider did not find objects after its inputs changed or during a suspected outage, or found none of \
+             several, so the plan would {list}."
         ),
         Some(Reason::FollowsMissingObject) => {
             format!("Only because a provider did not find another object, the plan would {list}.")
@@ -117,8 +117,8 @@ fn advice(observed: &Observation, hold: &Hold) -> String {
                 .to_owned()
         }
         Some(Reason::GeneratedValueSplit) => {
-            "Instead of approving, increase the *_wo_version argument of every resource that uses the value. \
-             status.plan.warnings names them."
+            "Increase the *_wo_version argument of every resource that uses the value; status.plan.warnings names them. \
+             An approval gives them different values, so use the following only if that is harmless."
                 .to_owned()
         }
         Some(Reason::FilesLost) => {

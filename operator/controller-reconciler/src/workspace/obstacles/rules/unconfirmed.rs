@@ -52,6 +52,6 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     vec![Obstacle {
         commands: commands.collect(),
         poll: Poll::NextCheck,
-        ..Obstacle::denial(stops, Reason::UpdateUnconfirmed, message).remedy(Remover::StateAdmin, remedy)
+        ..Obstacle::denial(stops, Reason::UpdateUnconfirmed, message).remedy(Remover::Editor, remedy)
     }]
 }

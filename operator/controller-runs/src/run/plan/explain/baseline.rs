@@ -5,7 +5,7 @@ use ashlar_api::Reason;
 use ashlar_controller_model::{
     run::{request::PlanParams, result::RunError},
     states::{
-        baseline::{Baseline, limits},
+        baseline::{Baseline, BegunApply, MAX_KEPT_RECORDS, limits},
         state_record::StateRecord,
     },
 };
@@ -69,6 +69,43 @@ pub(super) fn next(session: &RunSession, created: &Created, earlier: &Baseline) 
         }
     }
     baseline
+}
+
+/// Makes `baseline` refer to the apply that has not succeeded, unless `plan` has all of its remaining changes.
+pub(super) fn carry_unfinished_apply(
+    baseline: &mut Baseline,
+    session: &RunSession,
+    plan: &Plan,
+    earlier: &Baseline,
+) {
+    let options = &plan.options;
+    let is_covered = |begun: &BegunApply| {
+        let has_all_objects = options.selection.is_whole() || begun.limits == limits(&session.settings.plan);
+        options.mode != Mode::RefreshOnly && options.invoke.is_empty() && has_all_objects
+    };
+
+    let is_unfinished = earlier.has_unfinished_apply(session.history.applied_plan());
+    baseline
+        .begun_apply
+        .take_if(|begun| !is_unfinished || is_covered(begun));
+    if baseline.begun_apply.is_some() {
+        let room = MAX_KEPT_RECORDS.saturating_sub(baseline.kept_records.len());
+        baseline
+            .kept_records
+            .extend(earlier.kept_records.iter().take(room).cloned());
+    }
+}
+
+/// Restores the facts about the last apply, which has succeeded, for a plan without changes. They can no longer mislead a
+/// plan, and removing them would make the first drift check after every apply take the state lock.
+pub(super) fn retain_last_apply(baseline: &mut Baseline, earlier: &Baseline) {
+    baseline.begun_apply.clone_from(&earlier.begun_apply);
+    baseline.kept_records.clone_from(&earlier.kept_records);
+    if let (Some(next), Some(earlier)) = (&mut baseline.recent_changes, &earlier.recent_changes)
+        && next.inputs == earlier.inputs
+    {
+        next.clone_from(earlier);
+    }
 }
 
 /// The resources in the prior state and in the changes of a plan.

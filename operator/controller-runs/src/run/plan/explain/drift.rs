@@ -28,7 +28,7 @@ const MAX_LIST_BYTES: usize = 150;
 pub(super) struct ClassifiedDrift {
     pub(super) reported: Vec<Drifted>,
     pub(super) ignored: Vec<Drifted>,
-    /// The instances in `reported` whose provider asks for a replacement.
+    /// The drifted instances whose provider asks for a replacement.
     pub(super) renewals: BTreeSet<ResourceInstance>,
 }
 
@@ -64,16 +64,20 @@ impl ClassifiedDrift {
         classified
     }
 
-    /// Finds the renewals among the reported drift of `plan`.
+    /// Finds the renewals among the drift of `plan`.
     pub(super) fn with_renewals(mut self, plan: &Plan, schemas: &Schemas) -> Self {
-        if !self.reported.is_empty() {
+        if !self.reported.is_empty() || !self.ignored.is_empty() {
             let changes = current_changes(plan);
             let is_renewal = |address: &&ResourceInstance| {
                 changes
                     .get(address)
                     .is_some_and(|change| renewals::is_renewal(change, schemas))
             };
-            let addresses = self.reported.iter().map(|drifted| &drifted.address);
+            let addresses = self
+                .reported
+                .iter()
+                .chain(&self.ignored)
+                .map(|drifted| &drifted.address);
             self.renewals = addresses.filter(is_renewal).cloned().collect();
         }
         self

@@ -15,7 +15,7 @@ use ashlar_plan::{Change, Drifted, MissingObject, Plan, Reason, is_within};
 use ashlar_value::PathStep;
 
 use super::known_drift::current_changes;
-use crate::run::plan::engine::Created;
+use crate::run::{context::session::RunSession, plan::engine::Created};
 
 const MAX_LIST_BYTES: usize = 250;
 
@@ -30,6 +30,41 @@ pub(super) fn resources(missing: &[MissingObject]) -> BTreeSet<ConfigResource> {
         .iter()
         .map(|missing| missing.address.resource.config())
         .collect()
+}
+
+/// The resources with a missing object that an earlier refresh-only apply has removed from the state. `drift` is the drift
+/// that `plan` reverts.
+pub(super) fn dropped_resources(plan: &Plan, drift: &[Drifted]) -> BTreeSet<ConfigResource> {
+    let changes = current_changes(plan);
+    let dropped = drift.iter().filter(|Drifted { address, attributes }| {
+        let is_remote = changes
+            .get(address)
+            .is_some_and(|change| !change.provider.provider.is_local());
+        let is_moved = changes
+            .get(address)
+            .is_some_and(|change| change.previous_address.is_some());
+        attributes.is_empty() && is_remote && !is_moved && plan.previous_state.current(address).is_none()
+    });
+    dropped.map(|drifted| drifted.address.resource.config()).collect()
+}
+
+/// The missing objects that a refresh-only plan must not drop unattended, because an outage is already suspected: their
+/// recreation has failed, or is held.
+pub(super) fn still_in_doubt(
+    session: &RunSession,
+    missing: &[MissingObject],
+    earlier: &Baseline,
+) -> Vec<String> {
+    let history = &session.history;
+    let mut reasons = history.record.holds.iter().map(|hold| &*hold.reason);
+    let is_held = reasons.any(|reason| reason == ashlar_api::Reason::FollowsMissingObject.as_str());
+    let has_failed = earlier.has_unfinished_apply(history.applied_plan());
+
+    let key = session.env.keys.hash_key();
+    let doubted = missing.iter().filter(|missing| {
+        is_held || (has_failed && earlier.is_kept_record(&missing.address, &missing.object, key))
+    });
+    doubted.map(|missing| missing.address.to_string()).collect()
 }
 
 /// The value of `Baseline::kept_records`.

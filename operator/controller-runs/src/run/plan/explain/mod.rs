@@ -124,7 +124,7 @@ pub(super) async fn explain(
     follow_drift(&mut known, &moves::of_plan(&created.plan));
     let progress = Progress {
         is_unedited: params.is_unedited,
-        has_unfinished_apply: session.history.may_have_unfinished_apply(stored),
+        has_unfinished_apply: earlier.has_unfinished_apply(session.history.applied_plan()),
     };
     let analyzer = Analyzer {
         rules,
@@ -180,12 +180,19 @@ pub(super) async fn explain(
         Mode::Destroy => {}
     }
 
+    baseline::carry_unfinished_apply(&mut baseline, session, plan, &earlier);
+
     let has_moved = moved_directory::has_moved(session, &created, stored, &earlier);
     let mut losses = Losses {
         objects: lost_objects::find(plan, &inputs, &stored.uncertain),
         deletions: lost_deletions(&created, &scope, &evidence, has_moved),
         ..Losses::default()
     };
+    if plan.options.mode == Mode::RefreshOnly {
+        losses
+            .objects
+            .extend(missing_objects::still_in_doubt(session, &missing, &earlier));
+    }
 
     // A plan without an edit must not change ignored attributes, so discard it or plan it again. The exception is a
     // baseline that has forgotten some drift: a change that looks like drift may then be a user's edit.
@@ -216,6 +223,9 @@ pub(super) async fn explain(
     // outputs when it saves the state. A plan without changes has no apply, so the list is updated here.
     if !created.plan.wants_approval() {
         baseline::withhold_outputs(&mut baseline, &created, params, stored, &earlier)?;
+        if !progress.has_unfinished_apply {
+            baseline::retain_last_apply(&mut baseline, &earlier);
+        }
     }
     if has_moved && !losses.deletions.is_empty() {
         created.diags.push(moved_directory::warning());
@@ -224,12 +234,16 @@ pub(super) async fn explain(
     let plan = &created.plan;
     let mut warnings = Vec::new();
     if plan.options.mode == Mode::Normal {
-        losses.following_missing = missing_objects::following_deletions(
-            plan,
-            &missing_objects::resources(&missing),
-            &analysis.reverted,
-            hypothetical.plan.as_ref(),
-        );
+        let follow = |missing, hypothetical| {
+            missing_objects::following_deletions(plan, &missing, &analysis.reverted, hypothetical)
+        };
+        losses.following_missing = follow(missing_objects::resources(&missing), hypothetical.plan.as_ref());
+        // The hypothetical plan lacks these objects too, so only the absence of an edit shows the cause.
+        if analyzer.recent.is_unedited {
+            let dropped = missing_objects::dropped_resources(plan, &analysis.reverted);
+            losses.following_missing.extend(follow(dropped, None));
+        }
+
         let splits = find_splits(planner, &created).await;
         losses.splitting_values = split_values::unintended(
             &splits,

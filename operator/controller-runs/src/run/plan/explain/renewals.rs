@@ -28,8 +28,8 @@ pub(in crate::run::plan) fn is_renewal(change: &Change, schemas: &Schemas) -> bo
 
 pub(super) fn warning(addresses: &[String]) -> Option<Diag> {
     let detail = format!(
-        "{}. The provider reports that a renewal is due. With spec.driftDetection.mode: Report, the replacement waits \
-         for an approval.",
+        "{}. The provider reports that a renewal is due. It waits for an approval if spec.driftDetection.mode is \
+         Report, and does not happen if spec.driftDetection.ignore covers it.",
         join_truncated(addresses, ", ", MAX_LIST_BYTES)
     );
     (!addresses.is_empty()).then(|| Diag::warning("The provider asks for a replacement", detail))

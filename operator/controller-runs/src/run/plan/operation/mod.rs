@@ -87,7 +87,7 @@ async fn plan(
         (Some(import), _) => {
             let (baseline, key) = (StateRecord::read(stored).baseline, session.env.keys.hash_key());
             let address = edit::import_address(&operation.spec, stored, |address, object| {
-                session.history.may_have_unfinished_apply(stored)
+                baseline.has_unfinished_apply(session.history.applied_plan())
                     && baseline.is_kept_record(address, object, key)
             })
             .map_err(Error::Invalid)?;

@@ -1,6 +1,9 @@
 //! Describes a planned change by the attributes that could make it return. Pure.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    iter,
+};
 
 use ashlar_config::Tree;
 use ashlar_plan::{Action, Change, OutputChange, Plan, Schemas, digest::keyed_hash, values_at};
@@ -122,16 +125,6 @@ impl<'p> Candidate<'p> {
         }
     }
 
-    /// Describes the change with the positions of its known new values, but without those values.
-    pub(super) fn describe_positions(&self) -> String {
-        let (before, after) = self.before_and_after();
-        let [added, removed] = [(after, before), (before, after)].map(|(one, other)| {
-            let leaves = self.known.iter().flat_map(|path| difference(one, other, path));
-            leaves.map(|(position, _)| position).collect::<Vec<_>>()
-        });
-        format!("{} {:?} +{added:?} -{removed:?}", self.name(), self.attributes())
-    }
-
     /// Describes the change with hashes of its known new values.
     pub(super) fn describe_values(&self, key: &[u8]) -> String {
         let hashes = hash_values(self.before_and_after().1, &self.known, key);
@@ -159,7 +152,7 @@ impl<'p> Candidate<'p> {
 /// in one tag does not make the change of another tag recur.
 fn varies(before: &Value, after: &Value, later: &Value, path: &str) -> bool {
     let added = difference(after, before, path);
-    let varying = difference(after, later, path);
+    let varying = BTreeSet::from_iter(difference(after, later, path));
     let unknown = values_at(after, path).len() - known_values(after, path).len();
 
     !added.is_empty()
@@ -167,24 +160,19 @@ fn varies(before: &Value, after: &Value, later: &Value, path: &str) -> bool {
         && difference(before, after, path).len() <= added.len() + unknown
 }
 
-/// The known values at `path` that `one` has and `other` lacks. Their positions have no indexes, because a new value can
-/// move within a set.
-fn difference(one: &Value, other: &Value, path: &str) -> Vec<(String, Value)> {
+/// The positions and hashes of the known values at `path` that `one` has and `other` lacks. The positions have no indexes,
+/// because a new value can move within a set.
+fn difference(one: &Value, other: &Value, path: &str) -> Vec<(String, String)> {
     let leaves = |object| {
         let leaves = known_values(object, path).into_iter();
-        leaves.map(|(position, leaf)| (without_indexes(&position), leaf))
+        leaves.map(|(position, leaf)| (without_indexes(&position), keyed_hash(b"", &leaf)))
     };
 
-    let mut unmatched = BTreeMap::<_, Vec<_>>::new();
-    for (position, leaf) in leaves(other) {
-        unmatched.entry(position).or_default().push(leaf);
-    }
-    let is_lacking = |(position, leaf): &(String, Value)| {
-        let others = unmatched.entry(position.clone()).or_default();
-        let index = others.iter().position(|other| other == leaf);
-        index.map(|index| others.remove(index)).is_none()
-    };
-    leaves(one).filter(is_lacking).collect()
+    let mut surplus = BTreeMap::<_, isize>::new();
+    leaves(one).for_each(|leaf| *surplus.entry(leaf).or_default() += 1);
+    leaves(other).for_each(|leaf| *surplus.entry(leaf).or_default() -= 1);
+    let repeated = |(leaf, count): (_, isize)| iter::repeat_n(leaf, count.try_into().unwrap_or(0));
+    surplus.into_iter().flat_map(repeated).collect()
 }
 
 fn without_indexes(position: &str) -> String {

@@ -27,12 +27,12 @@ pub(in crate::run::plan::explain) struct Memory<'a> {
     key: &'a [u8],
 }
 
-/// What the status says about the Workspace.
+/// How far the Workspace has come.
 #[derive(Clone, Copy)]
 pub(in crate::run::plan::explain) struct Progress {
     /// See `PlanParams::is_unedited`.
     pub(in crate::run::plan::explain) is_unedited: bool,
-    /// See `History::has_unfinished_apply`.
+    /// See `Baseline::has_unfinished_apply`.
     pub(in crate::run::plan::explain) has_unfinished_apply: bool,
 }
 
@@ -83,8 +83,7 @@ impl<'a> Memory<'a> {
         }
     }
 
-    /// The record for the next plan, if this one has the changes in `planned`. A plan without any shows that none of the
-    /// earlier changes has returned.
+    /// The record for the next plan, if this one has the changes in `planned`.
     pub(in crate::run::plan::explain) fn next(&self, planned: &BTreeSet<String>) -> RecentChanges {
         let earlier = self.earlier.iter().flat_map(|earlier| &earlier.changes);
         let skipped = earlier

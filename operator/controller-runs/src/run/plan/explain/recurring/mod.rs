@@ -126,10 +126,16 @@ fn candidates<'a>(subject: &'a Subject<'a>) -> impl Iterator<Item = Candidate<'a
         .iter()
         .map(|drifted| (&drifted.address, &drifted.attributes))
         .collect();
-    let changes = subject.plan.changes.iter().filter(|change| {
+    // The repetition of a failed update is not a change that has returned.
+    let is_unconfirmed = |change: &Change| {
+        let stored = subject.plan.previous_state.current(&change.address);
+        stored.is_some_and(|stored| stored.has_unconfirmed_update())
+    };
+    let changes = subject.plan.changes.iter().filter(move |change| {
         (change.action == Action::Update || change.action.is_replace())
             && change.previous_address.is_none()
             && change.importing.is_none()
+            && !is_unconfirmed(change)
             && subject.causes.of_changes.get(&change.subject()) == Some(&ChangeCause::Configuration)
     });
     let changes = changes.map(move |change| {
@@ -170,15 +176,7 @@ impl Recurrence {
         }
         let memory = subject.memory;
 
-        let of_values = memory.signature(&candidate.describe_values(memory.key()));
-        let repeats = memory.repeats(&of_values);
-        let of_positions = memory.signature(&candidate.describe_positions());
-        let varies = !candidate.known.is_empty()
-            && (memory.repeats(&of_positions).is_in_latest
-                || subject.later.is_some_and(|later| candidate.differs_in(later)));
-
-        if varies {
-            self.signatures.insert(of_positions);
+        if !candidate.known.is_empty() && subject.later.is_some_and(|later| candidate.differs_in(later)) {
             let uses_changed_data = match candidate.target {
                 Target::Resource(change) => {
                     change.dependencies.iter().any(|used| changed_data.contains(used))
@@ -192,7 +190,9 @@ impl Recurrence {
             });
         }
 
-        self.signatures.insert(of_values);
+        let signature = memory.signature(&candidate.describe_values(memory.key()));
+        let repeats = memory.repeats(&signature);
+        self.signatures.insert(signature);
         if repeats.is_in_latest && repeats.applies > 0 {
             return Evidence::Found(Source::Provider);
         }
@@ -202,12 +202,10 @@ impl Recurrence {
 
     /// Adds the `plausible` changes that depend on no change that happens once.
     fn add_changes(&mut self, mut plausible: Vec<(Candidate<'_>, Option<Source>)>, subject: &Subject<'_>) {
-        let changing: BTreeSet<_> = subject
-            .causes
-            .configured
-            .iter()
-            .map(|address| address.resource.config())
-            .collect();
+        let changing = subject.plan.changes.iter().filter(|change| {
+            change.action != Action::NoOp && change.address.resource.resource.mode == ResourceMode::Managed
+        });
+        let changing: BTreeSet<_> = changing.map(|change| change.address.resource.config()).collect();
         let depends_on = |change: &Change, resources: &BTreeSet<ConfigResource>| {
             change.dependencies.iter().any(|used| resources.contains(used))
         };
@@ -231,9 +229,6 @@ impl Recurrence {
         let deposed = deposed.filter(|change| change.deposed.is_some() && change.action != Action::NoOp);
         once.extend(deposed.map(|change| change.address.clone()));
         let changing_once: BTreeSet<_> = once.iter().map(|address| address.resource.config()).collect();
-        let changes_objects = subject.plan.changes.iter().any(|change| {
-            change.action != Action::NoOp && change.address.resource.resource.mode == ResourceMode::Managed
-        });
 
         let mut outputs = 0;
         for (candidate, source) in plausible {
@@ -242,7 +237,7 @@ impl Recurrence {
                 Target::Resource(change) => (Some(change.address.clone()), depends_on(change, &changing)),
                 Target::Output(..) => {
                     outputs += 1;
-                    (None, changes_objects)
+                    (None, !changing.is_empty())
                 }
             };
             if let Some(source) = source.or((!follows_change).then_some(Source::Function)) {
