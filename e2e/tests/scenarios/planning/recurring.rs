@@ -38,7 +38,7 @@ fn a_recurring_change_is_named_and_is_not_an_edit() -> Result<()> {
     assert_eq!(versions(&workspace), before);
     assert_warning(
         &workspace,
-        "kilnv5_role.db (comment). The last apply made the same change",
+        "kilnv5_role.db (comment). The last apply wrote the same value",
     );
     let explanation = app.explain()?;
     assert!(
@@ -76,6 +76,22 @@ fn ignored_drift_stays_after_the_first_apply_and_in_a_recreated_workspace() -> R
     app.create_with(spec)?;
     app.namespace().wait_reason(NAME, "Applied")?;
     assert_eq!(app.attribute("pot-a-1", "glaze")?, "blue");
+    Ok(())
+}
+
+#[test]
+fn the_first_check_recognizes_a_value_that_the_server_has_normalized() -> Result<()> {
+    let module = role("db", r#"comment = "Mixed Case""#);
+    let app = Unattended::start(
+        "normalized",
+        &module,
+        json!({"driftDetection": {"mode": "Report"}}),
+    )?;
+
+    let workspace = app.reconcile()?;
+    assert_eq!(ready(&workspace), "NoChanges");
+    assert_warning(&workspace, "kilnv5_role.db (comment)");
+    assert_eq!(app.namespace().world.count("start", "update", "db")?, 0);
     Ok(())
 }
 

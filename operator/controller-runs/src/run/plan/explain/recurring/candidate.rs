@@ -11,7 +11,7 @@ use ashlar_value::{Value, schema::Attribute};
 
 use crate::run::plan::explain::attributes::{attribute_at, is_read_only, schema_of};
 
-/// An update or a replacement that does not revert drift, or the change of an output.
+/// A change of an object that does not revert drift, or the change of an output.
 pub(super) struct Candidate<'p> {
     pub(super) target: Target<'p>,
     /// The arguments whose new values are unknown until the apply.
@@ -125,10 +125,30 @@ impl<'p> Candidate<'p> {
         }
     }
 
-    /// Describes the change with hashes of its known new values.
-    pub(super) fn describe_values(&self, key: &[u8]) -> String {
-        let hashes = hash_values(self.before_and_after().1, &self.known, key);
-        format!("{} {:?} = {hashes}", self.name(), self.attributes())
+    /// Describes each known new value with its hash. An update without any is described by its attributes.
+    pub(super) fn describe_values(&self, key: &[u8]) -> Vec<String> {
+        if self.known.is_empty() {
+            return vec![format!("{} {:?}", self.name(), self.attributes())];
+        }
+
+        let after = self.before_and_after().1;
+        let describe = |path: &String| {
+            let hashes = hash_values(after, &[path.clone()].into(), key);
+            format!("{} {path} = {hashes}", self.name())
+        };
+        self.known.iter().map(describe).collect()
+    }
+
+    /// Limits a creation to its arguments with text, which are those that servers normalize.
+    pub(super) fn with_only_texts(mut self) -> Option<Self> {
+        let after = self.before_and_after().1;
+        let has_text = |path: &String| {
+            known_values(after, path)
+                .iter()
+                .any(|(_, leaf)| leaf.as_str().is_some())
+        };
+        self.known.retain(has_text);
+        (!self.known.is_empty()).then_some(self)
     }
 
     /// Whether each known new value is yet another one in the plan `later`.

@@ -39,6 +39,10 @@ use super::{
     known_drift::current_changes,
 };
 
+/// The values of creations are remembered so that the first check recognizes one that returns. Few do, and the record stays
+/// with the state. A value beyond this limit is recognized one apply later.
+const MAX_CREATED_VALUES: usize = 200;
+
 /// A plan, and what is already known about its changes.
 pub(super) struct Subject<'a> {
     pub(super) plan: &'a Plan,
@@ -96,12 +100,13 @@ pub(super) fn find(subject: &Subject<'_>) -> Recurrence {
     let candidates = candidates(subject);
     if !subject.memory.has_same_inputs() {
         let memory = subject.memory;
-        let described = candidates
+        let describe = |candidate: Candidate<'_>| candidate.describe_values(memory.key());
+        let of_creations = creations(subject).flat_map(describe).take(MAX_CREATED_VALUES);
+        let described = candidates.flat_map(describe).chain(of_creations);
+        let signatures = described
             .take(MAX_RECENT_CHANGES)
-            .map(|candidate| candidate.describe_values(memory.key()));
-        recurrence
-            .signatures
-            .extend(described.map(|text| memory.signature(&text)));
+            .map(|text| memory.signature(&text));
+        recurrence.signatures.extend(signatures);
         return recurrence;
     }
 
@@ -155,6 +160,15 @@ fn candidates<'a>(subject: &'a Subject<'a>) -> impl Iterator<Item = Candidate<'a
     changes.chain(outputs.map(|(name, output)| Candidate::of_output(name, output)))
 }
 
+fn creations<'a>(subject: &'a Subject<'a>) -> impl Iterator<Item = Candidate<'a>> {
+    let changes = subject.plan.changes.iter();
+    changes
+        .filter(|change| change.action == Action::Create)
+        .filter_map(|change| {
+            Candidate::of_change(change, None, subject.schemas, subject.tree).with_only_texts()
+        })
+}
+
 /// Whether the known values of a change show that it recurs.
 enum Evidence {
     Found(Source),
@@ -190,10 +204,14 @@ impl Recurrence {
             });
         }
 
-        let signature = memory.signature(&candidate.describe_values(memory.key()));
-        let repeats = memory.repeats(&signature);
-        self.signatures.insert(signature);
-        if repeats.is_in_latest && repeats.applies > 0 {
+        let mut was_applied = true;
+        for description in candidate.describe_values(memory.key()) {
+            let signature = memory.signature(&description);
+            let repeats = memory.repeats(&signature);
+            was_applied &= repeats.is_in_latest && repeats.applies > 0;
+            self.signatures.insert(signature);
+        }
+        if was_applied {
             return Evidence::Found(Source::Provider);
         }
         self.needs_later_plan |= subject.later.is_none() && !candidate.known.is_empty();

@@ -58,7 +58,7 @@ fn explain(source: Source) -> (&'static str, &'static str, &'static str) {
         ),
         Source::Provider => (
             RETURNS,
-            "The last apply made the same change. The provider or its API probably stores the value in another form.",
+            "The last apply wrote the same value. The provider or its API probably stores the value in another form.",
             "Configure the value as it is stored",
         ),
         Source::Drift => (

@@ -56,8 +56,13 @@ pub(in crate::stories::mixed::judge) fn check_obstacles(steps: &[Step], verdict:
                 "DriftDetected" => {
                     moment.is_ready() || (moment.options.reports_drift() && missing_edits(&moment).is_empty())
                 }
-                // The provider always finds most objects, and no interruption happens during a creation.
-                "ObjectsMissing" | "UncertainChanges" => false,
+                // The provider always finds most objects, so only unknown inputs can suggest a wrong account.
+                "ObjectsMissing" => {
+                    let is_missing = moment.setup.faults.hidden.is_some() || !moment.memory.lost.is_empty();
+                    is_missing && moment.memory.has_new_name
+                }
+                // No interruption happens during a creation.
+                "UncertainChanges" => false,
                 // The others follow from the users' settings and pull requests.
                 _ => continue,
             };

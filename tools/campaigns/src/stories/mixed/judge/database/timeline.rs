@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::stories::mixed::event::{Attribute, DatabaseOptions, Event, Incident, Object, Part, Stack};
+use crate::stories::mixed::event::{
+    Attribute, DatabaseOptions, Detour, Event, Incident, Object, Part, Stack,
+};
 use crate::stories::mixed::history::{Database, Facts, Response, Step};
 use crate::stories::mixed::setup::Setup;
 use crate::stories::verdict::Verdict;
@@ -39,6 +41,8 @@ pub(super) struct Memory {
     pub(super) may_split: bool,
     /// Whether an update failed while `owner` had to be renamed, since the Workspace was last ready.
     pub(super) has_failed_rename: bool,
+    /// Whether the Workspace was renamed since it last had nothing to do, and so cannot compare its provider's inputs.
+    pub(super) has_new_name: bool,
     /// The IDs of the objects whose loss from the state nobody could detect.
     pub(super) excused: BTreeSet<String>,
     /// The version of the name when the Workspace was last ready.
@@ -107,9 +111,12 @@ impl Moment<'_> {
         self.database.is_ready && self.setup.is_managed(self.stack) && !self.is_suspended()
     }
 
-    /// Whether this step is a drift check of a ready Workspace, and nothing else.
+    /// Whether this step is a drift check of a ready Workspace, and nothing else. With `--committed`, a check also finds a
+    /// file missing, and its plan is held for that reason.
     pub(super) fn is_plain_check(&self) -> bool {
-        self.event == Event::Incident(Incident::CheckDrift) && self.memory.was_ready
+        self.event == Event::Incident(Incident::CheckDrift)
+            && self.memory.was_ready
+            && !self.database.obstacles.contains("FilesLost")
     }
 
     /// The memory with which the next step begins.
@@ -121,6 +128,7 @@ impl Moment<'_> {
             memory.has_failed_rename = false;
             memory.ready_name = self.setup.version(Part::Name);
             memory.is_approved &= !self.database.pending.is_empty();
+            memory.has_new_name &= !self.database.pending.is_empty();
         }
         memory
     }
@@ -164,6 +172,9 @@ impl Moment<'_> {
                 memory.may_split |= object == Object::Copy;
             }
             Event::Incident(Incident::Recover) => memory.lies.clear(),
+            Event::Detour(Detour::Rename { stack, .. }) if self.play == "replay" => {
+                memory.has_new_name |= stack == self.stack
+            }
             _ => {}
         }
         memory.lost.retain(|object| self.database.count(*object) == 0);
