@@ -11,18 +11,23 @@ use crate::stories::verdict::{self, Rule, Verdict};
 type Check = fn(&[Step], &mut Verdict);
 
 #[rustfmt::skip]
-pub(super) const RULES: [Rule<&[Check]>; 11] = [
-    (1, "Every change is intended", &[check_deletions, database::check_followers]),
+pub(super) const RULES: [Rule<&[Check]>; 16] = [
+    (1, "Every change is intended", &[check_deletions]),
     (2, "Every apply passes the gate", &[check_writes]),
     (7, "Reported drift stays", &[database::check_reported_drift]),
     (8, "Ignored drift stays", &[database::check_ignored_drift]),
     (11, "Ordinary work needs no approval", &[database::check_obstacles, database::check_returning_changes]),
-    (12, "The Workspace converges", &[logins::check_credentials, database::check_readiness, database::check_recovery]),
+    (12, "The Workspace converges", &[logins::check_credentials, database::check_recovery]),
     (14, "An apply matches its review", &[logins::check_hosts]),
     (15, "An approval survives a rotation", &[logins::check_digests]),
     (SECRETS, "Secrets stay secret", &[logins::check_secrets]),
-    (19, "No object is orphaned or duplicated", &[check_orphans, database::check_records]),
+    (19, "No object is orphaned or duplicated", &[check_orphans]),
     (27, "A pull request's report is current", &[check_reports]),
+    (34, "A failed update is not done", &[database::check_readiness]),
+    (35, "A missing object keeps its record", &[database::check_records, database::check_followers]),
+    (36, "A generated value is not split", &[database::check_generated_password]),
+    (37, "Every lasting problem has an alert", &[database::check_problems]),
+    (38, "An alert lasts as long as its problem", &[database::check_problem_times]),
 ];
 
 const SECRETS: usize = 16;

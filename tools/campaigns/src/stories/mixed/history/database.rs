@@ -18,6 +18,8 @@ pub(in crate::stories) struct Database {
     pub(in crate::stories) is_ready: bool,
     /// The reasons of the obstacles that an approval would remove.
     pub(in crate::stories) obstacles: BTreeSet<String>,
+    /// When the problem that the alerts report began.
+    pub(in crate::stories) problem_since: Option<String>,
     /// The addresses that the pending plan changes.
     pub(in crate::stories) pending: BTreeSet<String>,
     /// Whether a user approved a plan or preview of the Workspace in this step.

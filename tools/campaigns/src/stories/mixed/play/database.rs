@@ -41,6 +41,9 @@ impl Play<'_> {
         database.reason = reason(status).to_owned();
         database.is_ready = is_current && condition(status, "Ready")["status"] == "True";
         database.obstacles = approval_obstacles(status);
+        database.problem_since = status["internal"]["ongoing"]["problem"]["since"]
+            .as_str()
+            .map(str::to_owned);
         database.pending = changes
             .map(|change| text(&change["address"]).to_owned())
             .collect();

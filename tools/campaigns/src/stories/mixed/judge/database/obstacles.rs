@@ -114,14 +114,14 @@ mod tests {
     fn a_follower_is_replaced_only_with_an_approval() {
         let approved = "lose volume: -volume is=AwaitingApproval; approve app: approved +volume delete=mount";
         check(
-            1,
+            35,
             FOLLOWED,
             "",
             approved,
             "outage volume: delete=mount is=ApplyFailed",
         );
         check(
-            1,
+            35,
             FOLLOWED,
             "",
             approved,

@@ -31,13 +31,23 @@ pub(in crate::stories::mixed::judge) fn check_readiness(steps: &[Step], verdict:
 
         let password = |object| moment.database.role(object).map(|role| role.password.clone());
         if let Some(login) = password(Object::Login).filter(|_| moment.options.generated) {
-            let is_shared = password(Object::Copy).is_none_or(|copy| copy == login);
-            moment.require(verdict, is_shared, SPLIT, "login and copy");
-
             let rotation = moment.setup.version(Part::Rotation);
             let last = last_login.replace((rotation, login.clone()));
             let is_stale = last.is_some_and(|(version, password)| version != rotation && password == login);
             moment.require(verdict, !is_stale, LACKS_EDIT, "the password of login");
+        }
+    }
+}
+
+pub(in crate::stories::mixed::judge) fn check_generated_password(steps: &[Step], verdict: &mut Verdict) {
+    for moment in moments(steps)
+        .iter()
+        .filter(|moment| moment.is_ready() && moment.options.generated)
+    {
+        if let [Some(login), Some(copy)] =
+            [Object::Login, Object::Copy].map(|object| moment.database.role(object))
+        {
+            moment.require(verdict, login.password == copy.password, SPLIT, "login and copy");
         }
     }
 }
@@ -154,7 +164,7 @@ mod tests {
         ] {
             let story =
                 format!("fail-updates owner unreachable; commit update app {part}: is=ApplyFailed; recover");
-            check(12, LACKS_EDIT, "", &format!("{story}: {written}"), &story);
+            check(34, LACKS_EDIT, "", &format!("{story}: {written}"), &story);
         }
     }
 
@@ -163,7 +173,7 @@ mod tests {
         let drift = "drift limit: limit=999";
         let edit = format!("{drift}; commit update app limit");
         for options in ["--drift report", "--drift ignore"] {
-            check(12, LACKS_EDIT, options, drift, &edit);
+            check(34, LACKS_EDIT, options, drift, &edit);
         }
     }
 
@@ -171,16 +181,16 @@ mod tests {
     fn a_rotation_reaches_both_roles() {
         let story = |facts| format!("commit update app rotation: {facts}");
         let stored = story("login=stored-shared-1 copy=stored-shared-1");
-        check(12, LACKS_EDIT, "", &stored, &story("login=stored-shared-1"));
+        check(34, LACKS_EDIT, "", &stored, &story("login=stored-shared-1"));
         check(
-            12,
+            34,
             LACKS_EDIT,
             "--generated",
             &story("login=b copy=b"),
             &story(""),
         );
         check(
-            12,
+            36,
             SPLIT,
             "--generated",
             &story("login=b is=AwaitingApproval"),
@@ -196,10 +206,10 @@ mod tests {
             "drift comment: comment=outside",
         ] {
             let event = story.split(':').next().unwrap();
-            check(12, LACKS_CORRECTION, "--drift ignore", event, story);
-            kept(12, "--drift report", story);
+            check(34, LACKS_CORRECTION, "--drift ignore", event, story);
+            kept(34, "--drift report", story);
         }
-        check(12, LACKS_CORRECTION, "", "drift limit", "drift limit: limit=999");
+        check(34, LACKS_CORRECTION, "", "drift limit", "drift limit: limit=999");
     }
 
     #[test]

@@ -53,28 +53,28 @@ mod tests {
     #[test]
     fn a_failed_recreation_keeps_the_record() {
         let story = "outage release: lie=release fail=release is=ApplyFailed";
-        check(19, DROPPED, "", story, &format!("{story} drop=release"));
+        check(35, DROPPED, "", story, &format!("{story} drop=release"));
     }
 
     #[test]
     fn a_recreation_that_never_began_keeps_the_record() {
         let story = "interrupt kill: lie=release is=Interrupted";
-        check(19, DROPPED, "", story, &format!("{story} drop=release"));
+        check(35, DROPPED, "", story, &format!("{story} drop=release"));
     }
 
     #[test]
     fn a_recovery_creates_no_second_object() {
         let story = "outage release: is=ApplyFailed; recover";
-        check(19, DUPLICATED, "", story, &format!("{story}: +release"));
+        check(35, DUPLICATED, "", story, &format!("{story}: +release"));
     }
 
     #[test]
     fn a_failed_rename_ends_with_one_recorded_role() {
         let story =
             "fail-updates owner rolled-back; commit update app name: fail=owner drop=owner is=ApplyFailed";
-        check(19, DUPLICATED, "", story, &format!("{story} +owner"));
+        check(35, DUPLICATED, "", story, &format!("{story} +owner"));
         check(
-            19,
+            35,
             DROPPED,
             "",
             story,
@@ -88,13 +88,13 @@ mod tests {
         let destroy = "destroy app: is=Destroyed drop=release";
         let excused = format!("{hidden}; {destroy}");
         check(
-            19,
+            35,
             DROPPED,
             "",
             &excused,
             &format!("{hidden}; recover; {destroy}"),
         );
-        check(19, DROPPED, "", &excused, &format!("{excused} fail=release"));
+        check(35, DROPPED, "", &excused, &format!("{excused} fail=release"));
 
         let is_counted = |story| {
             verdicts("", story)

@@ -101,6 +101,7 @@ fn add(database: &mut Database, fact: &str) {
         "is" => (database.reason, database.is_ready) = (value.to_owned(), false),
         "needs" => database.obstacles = [value.to_owned()].into(),
         "pending" => database.pending = [format!("kilnv5_role.{value}")].into(),
+        "since" => database.problem_since = Some(value.to_owned()),
         "approved" => database.is_approved = true,
         "blocked" => database.has_waiting_dependent = true,
 
