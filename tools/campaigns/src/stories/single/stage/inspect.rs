@@ -236,9 +236,24 @@ fn comparison_length(run: &[&Entry]) -> usize {
         operation => operation != "invoke" && Action::parse(operation).is_none(),
     }));
     let calls = |operation: &'static str| plan.iter().filter(move |entry| entry.op == operation);
+
+    // The apply follows in the same chunk, and first reads the missing objects again. Unlike a refresh, that comes after
+    // the stored objects were planned.
+    let is_second_read = |(index, entry): (usize, &&&Entry)| {
+        entry.op == "read"
+            && entry.detail["object"].is_null()
+            && plan[..index].iter().any(|earlier| earlier.op == "plan_update")
+    };
+    let second_reads = plan
+        .iter()
+        .enumerate()
+        .filter(|call| is_second_read(*call))
+        .count();
+
     let is_comparison = plan.first().is_some_and(|entry| entry.op == "read_data")
         && calls("upgrade").next().is_some()
-        && calls("read").count() <= calls("import").filter(|entry| entry.result == "ok").count();
+        && calls("read").count() - second_reads
+            <= calls("import").filter(|entry| entry.result == "ok").count();
     if is_comparison { plan.len() } else { 0 }
 }
 
