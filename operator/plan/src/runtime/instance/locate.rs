@@ -79,7 +79,7 @@ pub async fn object_exists(
 }
 
 /// The attributes that the update from `before` to `attempted` renames, and whose new value may already select another
-/// object. Call this before the update: afterwards, that object cannot be told from a rename that took effect.
+/// object. Call this before the update: afterwards, that object looks like the result of a successful rename.
 pub async fn taken_names(
     engine: &Engine<'_>,
     provider: &dyn Provider,

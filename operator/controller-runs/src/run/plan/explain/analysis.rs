@@ -51,7 +51,7 @@ impl Analyzer<'_> {
         let drift =
             ClassifiedDrift::new(&scope.reverted, self.rules).with_renewals(&created.plan, &created.schemas);
 
-        // After an edit, nothing in an edited object counts as drift. Without one, the attributes are told apart.
+        // After an edit, nothing in an edited object counts as drift. Without one, each attribute is judged separately.
         let unconfigured = match evidence {
             CauseEvidence::Hypothetical(other) if self.recent.is_unedited => {
                 without_configured_attributes(&scope.reverted, other, created)
