@@ -63,7 +63,12 @@ fn a_stack_with_a_cloud_block_is_adopted_without_an_edit() -> Result<()> {
     wait_message(namespace, APP, "locked by user-dana")?;
     assert!(warnings(&namespace.workspace(APP)?).contains("tfe_outputs"));
     assert!(namespace.workspace(APP)?["status"]["state"].is_null());
+
+    // The copy and its plan finish before the command is repeated, so that plan is created in `PlanOnly` mode.
     server.service().workspace(NAME).is_locked = false;
+    namespace.wait(APP, "the copied state is planned", |workspace| {
+        warnings(workspace).contains("No lock was found").then_some(())
+    })?;
     author.plugin("cutover app --yes")?;
     assert!(warnings(&namespace.wait_reason(APP, "NoChanges")?).contains("No lock was found"));
 

@@ -160,9 +160,9 @@ async fn read(
 
     let requests = async {
         // HCP Terraform can still apply unless its workspace is locked. The lock only decides whether to warn, so a
-        // failure to read it must not skip the comparison.
-        let may_run =
-            backend.is_hcp() && !session.history.is_read_only && !matches!(backend.lock().await, Ok(Some(_)));
+        // failure to read it must not skip the comparison. A `PlanOnly` plan needs the warning too, because it remains
+        // the current plan when the mode changes to `Manage`.
+        let may_run = backend.is_hcp() && !matches!(backend.lock().await, Ok(Some(_)));
         Ok((backend.read().await?, may_run))
     };
     let found = bounded(&session.handle.stop, CHECK_TIMEOUT, location, requests).await;
