@@ -110,7 +110,10 @@ fn long_a_due_certificate_is_reported_as_a_renewal() -> Result<()> {
         message(&workspace, "Drifted"),
         "A renewal is due, so the provider asks to replace vault_pki_secret_backend_cert.site."
     );
-    assert_warning(&workspace, "the replacement waits for an approval");
+    assert_warning(
+        &workspace,
+        "The provider reports that a renewal is due. It waits for an approval",
+    );
     assert_eq!(
         (condition(&workspace, "Ready").as_deref(), issued()?),
         (Some("True"), 1)
