@@ -3,5 +3,6 @@ mixed
 create --database app
 outage volume
 recover
+wait 2d
 lose volume
 approve app

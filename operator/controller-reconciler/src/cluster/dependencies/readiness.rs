@@ -63,6 +63,8 @@ fn awaits_only_recurring_changes(view: StatusView<'_>, outputs: &[&str]) -> bool
 pub(super) fn explains_wait(dependency: &Workspace) -> bool {
     let view = StatusView::of(dependency);
     let has_finalizer = dependency.finalizers().iter().any(|name| name == FINALIZER);
+    // A Workspace that has been suspended since its creation has no finalizer yet.
+    let is_suspended = !view.is_deleted() && view.class() == Some(ReasonClass::Suspended);
 
-    has_finalizer && (view.is_deleted() || !view.is_healthy())
+    (has_finalizer || is_suspended) && (view.is_deleted() || !view.is_healthy())
 }

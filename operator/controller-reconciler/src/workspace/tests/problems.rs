@@ -50,6 +50,7 @@ async fn a_dependent_has_a_problem_only_if_its_dependency_does_not_explain_the_w
         ("ApplyFailed", released, true),
         ("ApplyFailed", json!({"metadata": {"finalizers": null}}), true),
         ("Suspended", json!({}), false),
+        ("Suspended", json!({"metadata": {"finalizers": null}}), false),
     ] {
         put_other(&fixture, reason, &patch);
         assert_contains(fixture.held().await, "False/DependencyNotReady");

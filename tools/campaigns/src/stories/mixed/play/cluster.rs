@@ -7,6 +7,7 @@ use anyhow::{Context, Result, ensure};
 use ashlar_testkit::git_hosts::GitHost as _;
 use ashlar_testkit::process;
 use ashlar_testkit::testbed::Api;
+use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::Play;
@@ -99,6 +100,7 @@ impl Play<'_> {
             // The user has seen the deletions.
             None => self.merged_deletions.clear(),
         }
+        self.align_holds(&path)?;
         sleep(DECISION_INTERVAL);
         self.write(|api| {
             // The plugin fails if it sees that the apply has found another host, or an object that was missing.
@@ -114,6 +116,25 @@ impl Play<'_> {
                 result => result.map(drop),
             }
         })
+    }
+
+    /// Moves the start of each hold from the operator's advanced clock to that of the API server, which dates the
+    /// approvals. An approval would otherwise look older than the hold that it follows.
+    fn align_holds(&self, path: &str) -> Result<()> {
+        let now = Timestamp::from_second(Timestamp::now().as_second())?;
+        let mut holds = self.api.get(path)?["status"]["holds"].take();
+        let mut is_moved = false;
+        for hold in holds.as_array_mut().into_iter().flatten() {
+            if serde_json::from_value::<Timestamp>(hold["since"].clone())? > now {
+                hold["since"] = json!(now);
+                is_moved = true;
+            }
+        }
+
+        if is_moved {
+            self.write(|api| api.patch(&format!("{path}/status"), &json!({"status": {"holds": holds}})))?;
+        }
+        Ok(())
     }
 
     pub(super) fn label_namespaces(&self, denies_deletions: bool) -> Result<()> {
