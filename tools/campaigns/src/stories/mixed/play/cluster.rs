@@ -122,7 +122,8 @@ impl Play<'_> {
     /// approvals. An approval would otherwise look older than the hold that it follows.
     fn align_holds(&self, path: &str) -> Result<()> {
         let now = Timestamp::from_second(Timestamp::now().as_second())?;
-        let mut holds = self.api.get(path)?["status"]["holds"].take();
+        let mut status = self.api.get(path)?["status"].take();
+        let mut holds = status["holds"].take();
         let mut is_moved = false;
         for hold in holds.as_array_mut().into_iter().flatten() {
             if serde_json::from_value::<Timestamp>(hold["since"].clone())? > now {
@@ -132,7 +133,10 @@ impl Play<'_> {
         }
 
         if is_moved {
-            self.write(|api| api.patch(&format!("{path}/status"), &json!({"status": {"holds": holds}})))?;
+            // The state has a copy of the holds, and the higher version wins.
+            let version = status["holdsVersion"].as_i64().unwrap_or_default() + 1;
+            let patch = json!({"status": {"holds": holds, "holdsVersion": version}});
+            self.write(|api| api.patch(&format!("{path}/status"), &patch))?;
         }
         Ok(())
     }
