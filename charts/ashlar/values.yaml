@@ -465,6 +465,9 @@ jobs:
   # Whether Workspaces execute as Jobs: `disabled`, `optional`, `default` or `required`. Unless it is `disabled`, the
   # operator can create Jobs in the namespaces that it watches.
   mode: disabled
+  # Let one Job execute the plans and drift checks of all Workspaces in a namespace whose Pods would be equal. It needs
+  # Landlock on the Job's node. Applies, Operations and previews still get a Pod each. See docs/jobs.md.
+  reuse: false
   # Images that `spec.execution.image` may name, such as `[registry.example.com/ashlar/*]`. A trailing `*` matches any
   # suffix. A Workspace's author controls its runs through the image, including the evaluation of policies.
   allowedImages: []

@@ -1,5 +1,10 @@
 {{- define "ashlar.jobMode" -}}
-{{- (.Values.jobs | default dict).mode | default "disabled" }}
+{{- $jobs := .Values.jobs | default dict }}
+{{- $mode := $jobs.mode | default "disabled" }}
+{{- if and $jobs.reuse (eq $mode "disabled") }}
+{{- fail "jobs.reuse needs Jobs: set jobs.mode to optional, default or required" }}
+{{- end }}
+{{- $mode }}
 {{- end }}
 
 {{- /* The `jobs.providerCache` values and the name of the Service, as JSON. Values from an older chart lack the defaults. */ -}}
@@ -82,6 +87,10 @@ spec:
 - apiGroups: [""]
   resources: [limitranges]
   verbs: [list]
+# A run that waits for quota starts as soon as there is room.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list, watch]
 # Only an Event shows why a Job cannot create its Pod.
 - apiGroups: [events.k8s.io]
   resources: [events]

@@ -108,6 +108,10 @@ spec:
             - name: ASHLAR_JOB_ALLOWED_IMAGES
               value: {{ join "," . | quote }}
             {{- end }}
+            {{- if .Values.jobs.reuse }}
+            - name: ASHLAR_JOB_REUSE
+              value: "true"
+            {{- end }}
             {{- if .Values.jobs.shareProviderSecret }}
             - name: ASHLAR_JOB_SHARE_PROVIDER_SECRET
               value: "true"

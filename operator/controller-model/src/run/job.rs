@@ -5,7 +5,13 @@
 //! status. The operator and the Job need not be running at the same time, except when the Job reads shared outputs or
 //! uses the provider cache.
 //!
+//! A Job normally executes one run, and that run's Secret owns it. A *reusable Job* executes several plans, and has a
+//! Secret of its own with the settings of its Pod. The operator *assigns* a run to it by labelling the run's Secret.
+//! From then on, both kinds of Job treat that Secret alike.
+//!
 //! A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
+
+use std::time::Duration;
 
 use ashlar_api::ServiceAccountToken;
 use k8s_openapi::{ByteString, api::core::v1::Secret};
@@ -16,10 +22,17 @@ use sha2::{Digest, Sha256};
 use crate::run::{run_state::RunState, transcript::Transcript};
 
 pub const SECRET_TYPE: &str = "ashlar.dev/job";
+/// The type of a reusable Job's own Secret.
+pub const REUSABLE_SECRET_TYPE: &str = "ashlar.dev/reusable-job";
+/// The label with the UID of a reusable Job's Secret. That Secret has it, and so do those of the assigned runs.
+pub const REUSABLE_LABEL: &str = "ashlar.dev/reusable-job";
 /// The annotation of the Secret that names its Workspace. The Secret's own name is a hash.
 pub const WORKSPACE_NAME: &str = "ashlar.dev/workspace-name";
 /// The ServiceAccount, Role and RoleBinding with which Jobs store states and plans.
 pub const STORAGE_ACCOUNT: &str = "ashlar-job";
+
+/// How long a reusable Job accepts runs.
+pub const MAX_REUSE: Duration = Duration::from_secs(30 * 60);
 
 /// The keys of the Secret.
 pub mod key {
@@ -42,7 +55,14 @@ pub mod key {
     pub const OUTPUTS_QUERY: &str = "outputs-query";
     pub const OUTPUTS_RESPONSE: &str = "outputs-response";
     /// The Job's progress and result.
+    /// A reusable Job also writes it to its own Secret, to show that it has started.
     pub const REPORT: &str = "report";
+    /// The API server's message, if a ResourceQuota has rejected the Job itself.
+    pub const REJECTED: &str = "rejected";
+    /// The [`super::Assignment`]. A reusable Job's Secret has the value that the Secrets of its runs must have.
+    pub const ASSIGNMENT: &str = "assignment";
+    /// In a reusable Job's Secret: the Job gets no further runs, and ends after those that it has.
+    pub const CLOSED: &str = "closed";
 }
 
 /// The environment variables that connect a Job to its Secret.
@@ -53,13 +73,43 @@ pub mod variable {
     pub const SECRET_UID: &str = "ASHLAR_JOB_SECRET_UID";
     /// The directory with the tokens of the Pod's ServiceAccount.
     pub const TOKENS: &str = "ASHLAR_JOB_TOKENS";
+    /// The container's limit for ephemeral storage, in bytes.
+    pub const STORAGE_LIMIT: &str = "ASHLAR_JOB_STORAGE_LIMIT";
 }
 
 /// The value of [`key::REPORT`].
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub struct JobReport {
     pub state: RunState,
     pub transcript: Transcript,
+    /// Set if the Job has stopped the run without a command from the operator.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stopped: Option<JobStop>,
+}
+
+/// Why a Job has stopped a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum JobStop {
+    /// The Pod is being terminated.
+    Terminated,
+    /// A reusable Job cannot start the run in time, or cannot isolate it from its other runs.
+    Declined,
+}
+
+/// Names the reusable Job that executes a run.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Assignment {
+    /// The name and UID of the Job's Secret.
+    pub secret: String,
+    pub uid: String,
+    /// Keeps a user who can create Secrets, but not read them, from assigning runs to the Job.
+    pub password: String,
+}
+
+impl Assignment {
+    pub fn job_name(&self) -> String {
+        format!("ashlar-plans-{}", hex::encode(&Sha256::digest(&self.uid)[..5]))
+    }
 }
 
 /// The name of a run's Secret. `lane` is the name of the Workspace, except for a preview; see `RunInfo::lane`.

@@ -19,6 +19,8 @@ pub struct Run {
     pub is_job: bool,
     /// Why the Pod of a Job has not started yet.
     pub pending: Option<String>,
+    /// Whether a Job is about to change in a way that triggers no reconcile, such as the rejection of its Pod.
+    pub needs_quick_poll: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -100,13 +100,18 @@ pub struct Capabilities {
     pub previews: preview::PreviewPolicy,
     /// Whether the drift checks of several Workspaces may share provider processes.
     pub shared_checks: bool,
+    /// Whether one Job may execute the plans of several Workspaces.
+    pub reuses_jobs: bool,
 }
 
 impl Capabilities {
-    /// Whether the drift checks of this Workspace can share provider processes with those of other Workspaces. Runs in
-    /// Jobs cannot.
-    pub fn shares_providers(&self, spec: &ashlar_api::WorkspaceSpec) -> bool {
-        self.shared_checks && self.jobs.select(spec, false) == Ok(None)
+    /// Whether the drift checks of this Workspace can share provider processes or a Job with those of other Workspaces.
+    pub fn groups_checks(&self, spec: &ashlar_api::WorkspaceSpec) -> bool {
+        match self.jobs.select(spec, false) {
+            Ok(None) => self.shared_checks,
+            Ok(Some(_)) => self.reuses_jobs,
+            Err(_) => false,
+        }
     }
 }
 

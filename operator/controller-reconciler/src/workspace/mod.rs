@@ -142,6 +142,7 @@ use self::{
 
 /// How often the Pod of a Job is checked. A Job's own reports trigger a reconcile immediately.
 const JOB_POLL: Duration = Duration::from_secs(5);
+const QUICK_JOB_POLL: Duration = Duration::from_millis(250);
 /// The delay after a write that conflicted with another one.
 const CONFLICT_RETRY: Duration = Duration::from_millis(500);
 /// The delay after any other failed reconcile.
@@ -426,8 +427,12 @@ async fn add_sync_wait(context: &Context, observed: &mut Observed, decision: &De
 /// The delay before the next reconcile, if no write must be retried. `check_poll` comes from
 /// [`preempt_periodic_check`].
 fn regular_delay(observed: &Observed, decision: &Decision, check_poll: Option<Duration>) -> Duration {
-    if observed.run.as_ref().is_some_and(|run| run.is_job) {
-        return JOB_POLL;
+    if let Some(run) = observed.run.as_ref().filter(|run| run.is_job) {
+        return if run.needs_quick_poll {
+            QUICK_JOB_POLL
+        } else {
+            JOB_POLL
+        };
     }
 
     let schedule = Schedule::of(&observed.workspace);
@@ -445,7 +450,7 @@ fn preemption_rule(run: &Run) -> Option<fn(&Observation) -> bool> {
     match (run.info.kind, &run.state) {
         (_, RunState::Finished(_)) => None,
         (RunKind::Replicate, _) => Some(preempts_replica_check),
-        (_, RunState::Started) if run.info.is_low_priority && !run.is_job => Some(preempts_drift_check),
+        (_, RunState::Started) if run.info.is_low_priority => Some(preempts_drift_check),
         _ => None,
     }
 }

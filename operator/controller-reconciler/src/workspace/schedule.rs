@@ -69,7 +69,7 @@ impl Schedule {
     }
 
     /// Makes the drift checks of all Workspaces with the same namespace, ServiceAccount and interval due together, so
-    /// that they can share provider processes.
+    /// that they can share provider processes or a Job.
     pub(super) fn aligned(self, workspace: &Workspace) -> Self {
         let account = workspace.spec.service_account_name.as_deref().unwrap_or_default();
         let namespace = workspace.namespace().unwrap_or_default();

@@ -86,5 +86,6 @@ impl Executor for Dispatcher {
 
     async fn forget(&self, namespace: &str, workspace_uid: &str) {
         self.local.forget(namespace, workspace_uid).await;
+        self.jobs.end_isolation(workspace_uid);
     }
 }

@@ -24,7 +24,7 @@ use tracing::Instrument;
 use super::{Executor, ExecutorError};
 use crate::run::{
     context::{
-        env::{RunEnv, SharedResources},
+        env::{JobResources, RunEnv, SharedResources},
         handle::RunHandle,
     },
     execute,
@@ -41,6 +41,18 @@ pub struct ConcurrencyLimits {
     pub apply: Arc<FairQueue>,
 }
 
+impl ConcurrencyLimits {
+    /// The same queue for every kind of run.
+    pub fn uniform(queue: Arc<FairQueue>) -> Self {
+        Self {
+            fetch: queue.clone(),
+            replicate: queue.clone(),
+            plan: queue.clone(),
+            apply: queue,
+        }
+    }
+}
+
 pub struct InProcessExecutor {
     resources: Arc<SharedResources>,
     limits: ConcurrencyLimits,
@@ -48,6 +60,7 @@ pub struct InProcessExecutor {
     runs: Arc<Runs>,
     /// Receives the spans of runs, if tracing is enabled.
     exporter: Option<Sender<TraceSpan>>,
+    job: Option<Arc<JobResources>>,
 }
 
 #[derive(Default)]
@@ -102,7 +115,21 @@ impl InProcessExecutor {
             on_change: Arc::new(on_change),
             runs: Arc::default(),
             exporter,
+            job: None,
         }
+    }
+
+    /// Makes this the executor of one run in a Job.
+    pub fn in_job(self, job: JobResources) -> Self {
+        Self {
+            job: Some(Arc::new(job)),
+            ..self
+        }
+    }
+
+    /// Whether the run still waits for a slot or for memory.
+    pub fn is_queued(&self, run: &RunInfo) -> bool {
+        self.runs.handle(&run.id).is_some_and(|handle| handle.is_queued())
     }
 
     /// Stops all runs and waits until they have finished.
@@ -197,6 +224,7 @@ impl Executor for InProcessExecutor {
             shared: self.resources.clone(),
             keys,
             queue: self.queue(info.kind),
+            job: self.job.clone(),
         };
 
         let crash = crash_error(&request);

@@ -77,6 +77,7 @@ impl PreviewExecutor {
             keys,
             // The caller already holds a slot of `self.plans`, so the run gets a queue that admits it immediately.
             queue: FairQueue::new(1),
+            job: None,
         };
 
         let run = execute(env, request, handle.clone()).instrument(spans::run(&info, None));
@@ -139,5 +140,6 @@ fn failed(info: RunInfo, error: RunError) -> Run {
         transcript: Default::default(),
         is_job: true,
         pending: None,
+        needs_quick_poll: false,
     }
 }

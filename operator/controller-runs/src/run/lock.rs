@@ -214,7 +214,7 @@ pub(super) async fn take_lock(
 ) -> Result<(Slot, Lock, String), RunError> {
     let failed = RunError::with_reason(Reason::LockFailed);
     let stop = &session.handle.stop;
-    let presence = &session.env.shared.presence;
+    let presence = session.presence();
     let WorkspaceRef { namespace, name, .. } = &session.workspace;
     let slot = session.slot().map_err(failed)?;
     let info = LockInfo::new(

@@ -244,6 +244,10 @@ pub struct JobArgs {
     /// Host name under which Jobs reach the port of --job-provider-cache-address, such as that of a Service.
     #[arg(long, env = "ASHLAR_JOB_PROVIDER_CACHE_HOST", value_name = "HOST")]
     pub job_provider_cache_host: Option<String>,
+    /// Let one Job execute the plans and drift checks of all Workspaces whose Pods would be equal. It needs Landlock on
+    /// the Job's node. Applies, Operations and previews still get a Pod each.
+    #[arg(long, env = "ASHLAR_JOB_REUSE")]
+    pub job_reuse: bool,
 }
 
 /// Approval and policy settings.

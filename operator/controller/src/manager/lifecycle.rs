@@ -11,7 +11,6 @@ use ashlar_controller_reconciler::{
         requests::cache::ApiCache,
         watches::trigger::{ReconcileTrigger, Requests, Scope},
     },
-    resolve::execution::JobMode,
     workspace::{context::Context, reconcile},
 };
 use ashlar_controller_runs::{executor::in_process::InProcessExecutor, run::queue::FairQueue};
@@ -85,7 +84,7 @@ impl Operator {
             trigger,
             readiness: self.readiness.clone(),
             service_accounts: args.service_accounts != ServiceAccountMode::Disabled,
-            jobs: args.jobs.jobs != JobMode::Disabled,
+            jobs: self.services.previews.jobs.clone(),
             rescue: args.protect_namespaces.then(|| {
                 Arc::new(rescue::StateRescue {
                     client: client.clone(),

@@ -66,7 +66,7 @@ use ashlar_controller_runs::{
         Executor,
         dispatch::Dispatcher,
         in_process::{ConcurrencyLimits, InProcessExecutor},
-        job::JobExecutor,
+        job::{JobExecutor, QuotaQueue, Reuse},
         preview::PreviewExecutor,
     },
     run::{
@@ -77,7 +77,7 @@ use ashlar_controller_runs::{
     },
 };
 use ashlar_controller_telemetry::{metrics::Metrics, otlp::TraceSpan, problems::Unwatched, queue::Lane};
-use ashlar_provider::{Sidecar, WarmPool, container_memory_limit};
+use ashlar_provider::Sidecar;
 use ashlar_sources::{ApiClient, EgressPolicy};
 use ashlar_store::kube::{OperatorKey, Presence};
 use futures::future::OptionFuture;
@@ -91,7 +91,7 @@ use self::{
     http::Readiness,
     lifecycle::Operator,
     process::{clients, follow_test_clock, shutdown_signal, store_error},
-    settings::{LocalSettings, WorkRoot},
+    settings::{LocalSettings, WorkRoot, warm_pool},
 };
 
 /// Runs the operator until SIGTERM or SIGINT.
@@ -172,12 +172,17 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         // The key that signs for Jobs is derived like the keys of a Workspace, with "jobs" in place of the UID. That is
         // not a valid UID, so no Workspace has the same keys.
         let keys = key.workspace("jobs");
+        let trigger = trigger.clone();
         Arc::new(JobExecutor {
             client: client.clone(),
             cached_client: cached_client.clone(),
             sign: Box::new(move |bytes: &[u8]| keys.keyed_hash(bytes)),
             settings,
             tickets,
+            reuse: args.jobs.job_reuse.then(Reuse::default),
+            quota: QuotaQueue::new(client.clone(), watch_client.clone(), move |workspace| {
+                trigger.send(&workspace.namespace, &workspace.name);
+            }),
         })
     });
     let dispatcher = dispatcher(executor.clone(), jobs.clone());
@@ -243,15 +248,6 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn warm_pool(args: &OperatorArgs) -> anyhow::Result<Option<Arc<WarmPool>>> {
-    let limits = args.warm.limits();
-    anyhow::ensure!(
-        limits.is_some() || !args.warm.warm_share_for_checks,
-        "--warm-share-for-checks needs process reuse; set --warm-idle (warmProviders.idleSeconds in the chart) above 0"
-    );
-    Ok(limits.map(|limits| WarmPool::new(limits.within(container_memory_limit()))))
-}
-
 /// The executor for the reconciler. If Jobs are enabled, it passes each run either to a Job or to this process.
 fn dispatcher(local: Arc<InProcessExecutor>, jobs: Option<Arc<JobExecutor>>) -> Arc<dyn Executor> {
     match jobs {
@@ -277,6 +273,7 @@ async fn options(
         capabilities: Capabilities {
             sidecars,
             shared_checks: args.warm.warm_share_for_checks,
+            reuses_jobs: args.jobs.job_reuse,
             jobs: JobPolicy {
                 mode: args.jobs.jobs,
                 allowed_images: args.jobs.job_allowed_images.clone(),

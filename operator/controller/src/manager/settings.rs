@@ -15,7 +15,9 @@ use ashlar_controller_runs::run::{
         workdir::{self, Workdirs},
     },
 };
-use ashlar_provider::{Launcher, ProcessLimits, Sandbox, SandboxMode, SchemaCache};
+use ashlar_provider::{
+    Launcher, ProcessLimits, Sandbox, SandboxMode, SchemaCache, WarmPool, container_memory_limit,
+};
 use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};
 use ashlar_runner::{AllowedProviders, GracePeriods, Settings};
 use ashlar_sources::{EgressPolicy, Fetcher};
@@ -99,7 +101,7 @@ impl LocalSettings {
     }
 
     /// Completes the settings with the clients. The result has no sidecars and reuses no provider processes; the
-    /// operator adds those, and a Job does not.
+    /// operator adds both, and a reusable Job adds the reuse.
     pub(super) fn into_resources(
         self,
         client: Client,
@@ -241,6 +243,15 @@ fn process_limits(args: &ProcessArgs) -> anyhow::Result<ProcessLimits> {
             "failed to set up cgroups for providers ({error}); make the operator's cgroup writable, or remove the \
              --provider-cgroup-* flags (providers.cgroup in the chart)"))?;
     Ok(bounds)
+}
+
+pub(super) fn warm_pool(args: &OperatorArgs) -> anyhow::Result<Option<Arc<WarmPool>>> {
+    let limits = args.warm.limits();
+    ensure!(
+        limits.is_some() || !args.warm.warm_share_for_checks,
+        "--warm-share-for-checks needs process reuse; set --warm-idle (warmProviders.idleSeconds in the chart) above 0"
+    );
+    Ok(limits.map(|limits| WarmPool::new(limits.within(container_memory_limit()))))
 }
 
 /// Logs the sandbox level. A missing sandbox does not stop the operator, because sidecars and the built-in provider need none.

@@ -138,12 +138,20 @@ impl Installer {
             locked: request.locked.clone(),
         };
         let ask = || async move {
+            // Concurrent runs in one Job would otherwise each receive or verify the files. The lock moves to the thread
+            // that does so, which continues if this future is dropped.
+            let lock = Arc::new(self.package_lock(location, request).lock_owned().await);
             if let Some(dir) = self.unpacked_dir(location, request) {
                 // The connection closes here, so that the cache does not wait while the files are verified.
                 let (manifest, _) = upstream.cache.package(query).await?;
                 let installer = self.clone();
                 let request = request.clone();
-                if let Some(installed) = blocking(move || installer.adopt(&request, manifest, dir)).await? {
+                let lock = lock.clone();
+                let adopt = move || {
+                    let _lock = lock;
+                    installer.adopt(&request, manifest, dir)
+                };
+                if let Some(installed) = blocking(adopt).await? {
                     return Ok(installed);
                 }
             }
@@ -151,7 +159,11 @@ impl Installer {
             let (manifest, content) = upstream.cache.package(query).await?;
             let installer = self.clone();
             let request = request.clone();
-            blocking(move || installer.receive(&request, manifest, content)).await
+            blocking(move || {
+                let _lock = lock;
+                installer.receive(&request, manifest, content)
+            })
+            .await
         };
 
         let subject = Subject {

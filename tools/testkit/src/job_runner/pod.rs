@@ -41,11 +41,10 @@ pub(super) fn run(node: &Node, object: &Value) {
         started: Instant::now(),
         states: BTreeMap::new(),
     };
-    let volumes = node.volumes(if pod.is_bound {
-        pod.name
-    } else {
-        text(&labels["ashlar.dev/workspace-uid"])
-    });
+    let workspace = labels["ashlar.dev/workspace-uid"]
+        .as_str()
+        .filter(|_| !pod.is_bound);
+    let volumes = node.volumes(workspace.unwrap_or(pod.name));
     let result = pod.run_containers(&lock(&volumes));
     // The operator deletes the Job as soon as it has the result.
     let _ = pod.finish(result);

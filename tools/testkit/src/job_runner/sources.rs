@@ -50,6 +50,11 @@ pub(super) fn variables(node: &Node, container: &Value) -> Result<BTreeMap<Strin
     for variable in items(&container["env"]) {
         let value = match variable["valueFrom"].get("secretKeyRef") {
             Some(source) => select(&read(node, "secrets", source)?, source, text(&source["key"]))?,
+            None if variable["valueFrom"]["resourceFieldRef"].is_object() => Some(
+                limit(container, &variable["valueFrom"]["resourceFieldRef"])?
+                    .to_string()
+                    .into(),
+            ),
             None => Some(text(&variable["value"]).into()),
         };
         found.extend(value.map(|value| (text(&variable["name"]).to_owned(), value)));
@@ -58,6 +63,19 @@ pub(super) fn variables(node: &Node, container: &Value) -> Result<BTreeMap<Strin
         .into_iter()
         .map(|(name, value)| Ok((name, String::from_utf8(value)?)))
         .collect()
+}
+
+/// The container's limit that `selector` names. Without a limit, a kubelet would report what its node can allocate.
+fn limit(container: &Value, selector: &Value) -> Result<u64> {
+    let resource = text(&selector["resource"]).trim_start_matches("limits.");
+    let Some(quantity) = container["resources"]["limits"][resource].as_str() else {
+        return Ok(1 << 40);
+    };
+    let (number, shift) = [("Ki", 10), ("Mi", 20), ("Gi", 30), ("Ti", 40)]
+        .into_iter()
+        .find_map(|(suffix, shift)| Some((quantity.strip_suffix(suffix)?, shift)))
+        .unwrap_or((quantity, 0));
+    Ok(number.parse::<u64>()? << shift)
 }
 
 /// The data of the object that `source` names, if it names one.

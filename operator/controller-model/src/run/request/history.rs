@@ -1,6 +1,6 @@
 //! What a run must know about the Workspace's earlier runs.
 
-use ashlar_api::{StateStatus, WorkspaceStatus};
+use ashlar_api::{Reason, StateStatus, WorkspaceStatus};
 use serde::{Deserialize, Serialize};
 
 use crate::states::{state_conflict, state_record::StateRecord};
@@ -39,6 +39,9 @@ pub struct History {
     /// annotation has another value now, a user has requested this run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handled_request: Option<String>,
+    /// Whether the last run ended together with its process. It may have been the cause.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub was_interrupted: bool,
 }
 
 /// Evidence that another state tracks the objects of a Workspace.
@@ -81,6 +84,12 @@ impl History {
             is_read_only: false,
             is_from_flux: false,
             handled_request: status.last_handled_reconcile_at.clone(),
+            was_interrupted: status.last_failure.as_ref().is_some_and(|failure| {
+                matches!(
+                    Reason::parse(&failure.reason),
+                    Some(Reason::RunLost | Reason::Interrupted)
+                )
+            }),
             interrupted: status
                 .continuation
                 .as_ref()

@@ -72,6 +72,11 @@ pub struct ReviewContext {
 }
 
 impl RunRequest {
+    /// Whether a reusable Job may execute the run. Applies, Operations and previews need a Pod of their own.
+    pub fn is_for_reusable_job(&self) -> bool {
+        matches!(self.action, RunAction::Plan(_) | RunAction::Replicate { .. }) && self.info.preview.is_none()
+    }
+
     /// The inputs of a run that uses the Workspace's credentials, if they are available.
     pub fn inputs(&self) -> Option<&RunInputs> {
         match &self.action {

@@ -219,9 +219,9 @@ pub(super) async fn read_snapshot<'a>(
     let is_running_as_job = is_running && run.as_ref().is_some_and(|run| run.is_job);
     let draining = is_lost || (context.draining.load(Ordering::SeqCst) && !is_running_as_job);
 
-    // Drift checks can share provider processes only if they are due at the same time.
+    // Drift checks can share provider processes or a Job only if they are due at the same time.
     let mut schedule = Schedule::of(&workspace);
-    if context.options.capabilities.shares_providers(&workspace.spec) {
+    if context.options.capabilities.groups_checks(&workspace.spec) {
         schedule = schedule.aligned(&workspace);
     }
 

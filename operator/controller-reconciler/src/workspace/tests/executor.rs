@@ -86,6 +86,7 @@ impl Executor for FakeExecutor {
             transcript: Default::default(),
             is_job: false,
             pending: None,
+            needs_quick_poll: false,
         }))
     }
 

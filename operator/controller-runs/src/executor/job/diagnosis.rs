@@ -10,6 +10,7 @@ use k8s_openapi::api::{
 
 /// How long a Job can be without a Pod before it counts as failed.
 const POD_CREATION_TIMEOUT: SignedDuration = SignedDuration::from_secs(60);
+const NO_POD: &str = "it has no Pod. The Job was deleted, or its Pod was rejected; see the FailedCreate events in the namespace";
 /// The size limit of a reason and message that are quoted from Kubernetes.
 const MAX_QUOTE_BYTES: usize = 500;
 /// The reasons of a waiting container that count as a failure to start.
@@ -39,24 +40,24 @@ impl PodCreation {
         };
         match (latest("SuccessfulCreate"), latest("FailedCreate")) {
             (Some(_), _) => Self::Succeeded,
-            (None, Some(event)) => Self::Rejected(quote(None, event.note.clone())),
+            (None, Some(event)) => Self::rejected(event.note.clone().unwrap_or_default()),
             (None, None) => Self::Unknown,
         }
+    }
+
+    pub(super) fn rejected(cause: String) -> Self {
+        Self::Rejected(quote(None, Some(cause)))
     }
 
     /// The problem of a Job of this age that has no Pod. Returns `None` while the Pod can still be created.
     pub fn problem(&self, age: SignedDuration) -> Option<String> {
         match self {
-Self::Succeeded => Some("its Pod was deleted".to_owned()),
-// Keep waiting: another Pod may end and free some quota.
-_ if age < POD_CREATION_TIMEOUT => None,
-Self::Rejected(cause) => Some(format!("it has no Pod ({cause})")),
-Self::Unknown => Some(
-"it has no Pod. The Job was deleted, or its Pod was rejected; see the FailedCreate events in \
-                 the namespace"
-.to_owned(),
-),
-}
+            Self::Succeeded => Some("its Pod was deleted".to_owned()),
+            // The Job controller tries again, and an admission webhook may be back by then.
+            _ if age < POD_CREATION_TIMEOUT => None,
+            Self::Rejected(cause) => Some(format!("it has no Pod ({cause})")),
+            Self::Unknown => Some(NO_POD.to_owned()),
+        }
     }
 }
 
@@ -85,6 +86,18 @@ pub fn start_error(state: &ContainerState) -> Option<String> {
 
 pub fn has_ended(status: &PodStatus) -> bool {
     matches!(status.phase.as_deref(), Some("Failed" | "Succeeded"))
+}
+
+/// Why the kubelet, the scheduler or a node drain has evicted the Pod, if one of them has.
+pub(super) fn eviction(status: &PodStatus) -> Option<String> {
+    if status.reason.as_deref() == Some("Evicted") {
+        return Some(quote(None, status.message.clone()));
+    }
+
+    let mut conditions = status.conditions.iter().flatten();
+    let disruption =
+        conditions.find(|condition| condition.type_ == "DisruptionTarget" && condition.status == "True")?;
+    Some(quote(disruption.reason.clone(), disruption.message.clone()))
 }
 
 /// A failure of the Pod as a whole, such as an eviction.

@@ -3,12 +3,17 @@
 //! The operator and the Job communicate through that Secret. It also carries the *ticket* that lets the Job download
 //! from the operator's provider cache.
 
+use std::{collections::BTreeMap, time::Duration};
+
 use ashlar_api::{Execution, Reason, WORKSPACE_LABEL};
 use ashlar_controller_model::{
-    kubernetes::{field_manager::post_params, kubeconfig::kubeconfig},
+    kubernetes::{
+        field_manager::{patch_params, post_params},
+        kubeconfig::kubeconfig,
+    },
     reporting::message::{api_error, format_errors},
     run::{
-        job::{self, key},
+        job::{self, Assignment, key},
         provider_cache::Claims,
         request::{RunInfo, RunRequest},
         result::RunError,
@@ -26,10 +31,14 @@ use k8s_openapi::{
 };
 use kube::{
     Resource, ResourceExt,
-    api::{ListParams, ObjectMeta},
+    api::{ListParams, ObjectMeta, Patch},
 };
 
-use super::{JobExecutor, access, manifest};
+use super::{
+    JobExecutor, JobSettings, access,
+    manifest::{self, JobIdentity},
+    quota::Shortage,
+};
 
 pub(crate) enum LaunchError {
     /// Another replica has started a Job.
@@ -51,8 +60,36 @@ impl From<Diags> for LaunchError {
     }
 }
 
+/// The facts from which the Job of a run is built.
+pub(super) struct Launch<'a> {
+    pub(super) request: &'a RunRequest,
+    execution: &'a Execution,
+    pub(super) settings: JobSettings,
+    limit_ranges: Vec<LimitRange>,
+    /// The UID of the namespace's storage account.
+    pub(super) account_uid: String,
+}
+
+impl Launch<'_> {
+    pub(super) fn namespace(&self) -> &str {
+        &self.request.info.workspace.namespace
+    }
+
+    pub(super) fn job(&self, identity: &JobIdentity) -> kube::Result<Job> {
+        manifest::job(
+            &self.settings,
+            self.request,
+            self.execution,
+            identity,
+            &self.limit_ranges,
+        )
+        .map_err(kube::Error::SerdeError)
+    }
+}
+
 impl JobExecutor {
-    /// Creates the run's Secret and then its Job. The Secret has a fixed name, so only one replica can create it.
+    /// Creates the run's Secret, and either assigns it to a reusable Job or creates a Job for it. The Secret has a
+    /// fixed name, so only one replica can create it.
     pub(in crate::executor) async fn start(
         &self,
         request: &RunRequest,
@@ -66,21 +103,24 @@ impl JobExecutor {
             return Err(LaunchError::Failed(RunError::lock_held(holder, workspace)));
         }
 
-        let account_uid = access::ensure_account(&self.client, &workspace.namespace).await?;
+        let launch = Launch {
+            request,
+            execution,
+            settings: (self.settings)(),
+            limit_ranges: self.limit_ranges(&workspace.namespace).await?,
+            account_uid: access::ensure_account(&self.client, &workspace.namespace).await?,
+        };
+        let assignment = self.assign(&launch).await?;
+
         let api = self.api::<Secret>(&workspace.namespace);
-        let mut secret = match api.create(&post_params(), &self.new_secret(&request.info)).await {
+        let secret = match api.create(&post_params(), &self.new_secret(&request.info)).await {
             Err(kube::Error::Api(status)) if status.is_already_exists() => {
                 return Err(self.explain_conflict(&request.info).await);
             }
             result => result?,
         };
-        if let Some(tickets) = &self.tickets {
-            let ticket = tickets.issue(&claims(request, &secret, account_uid));
-            let data = secret.data.get_or_insert_default();
-            data.insert(key::PROVIDER_CACHE.to_owned(), job::encode(&ticket));
-        }
 
-        let result = self.create_job(secret.clone(), request, execution, keys).await;
+        let result = self.complete(secret.clone(), &launch, keys, assignment).await;
         if result.is_err() {
             // If the deletion fails too, the Secret remains, and the operator later notices that the run has no Pod.
             let _ = self.delete(&secret).await;
@@ -118,7 +158,7 @@ impl JobExecutor {
         }
     }
 
-    /// A Secret with only the run's description and its MAC. [`Self::create_job`] adds the other entries.
+    /// A Secret with only the run's description and its MAC. [`Self::complete`] adds the other entries.
     fn new_secret(&self, run: &RunInfo) -> Secret {
         let info = job::encode(run);
         let mac = ByteString((self.sign)(&info.0).into_bytes());
@@ -146,52 +186,98 @@ impl JobExecutor {
         }
     }
 
-    /// Stores the request, completes the Secret with everything that the Job reads, and creates the Job.
-    async fn create_job(
+    /// Stores the request, and completes the Secret with everything that the run needs. Without an `assignment`, also
+    /// creates a Job.
+    async fn complete(
         &self,
         mut secret: Secret,
-        request: &RunRequest,
-        execution: &Execution,
+        launch: &Launch<'_>,
         keys: &WorkspaceKeys,
+        assignment: Option<Assignment>,
     ) -> Result<(), LaunchError> {
-        let namespace = &request.info.workspace.namespace;
-        let settings = (self.settings)();
+        let request = launch.request;
         let owner = secret.owner_ref(&()).unwrap_or_default();
-        let payload = Payload::write(&self.client, namespace, owner.clone(), &job::encode(request).0).await?;
-        let token = access::token(&self.client, namespace, &secret, request.timeout).await?;
-        let config = kubeconfig(&settings.cluster, namespace, &serde_json::json!({"token": token}));
+        let bytes = job::encode(request).0;
+        let payload = Payload::write(&self.client, launch.namespace(), owner.clone(), &bytes).await?;
 
-        let data = secret.data.get_or_insert_default();
-        data.extend(settings.secret_entries());
-        data.insert(key::REQUEST.to_owned(), job::encode(&payload));
-        data.insert(key::WORKSPACE_KEYS.to_owned(), job::encode(keys));
-        data.insert(key::KUBECONFIG.to_owned(), ByteString(config.into_bytes()));
+        let mut entries = self.credentials(launch, &secret, request.timeout).await?;
+        entries.insert(key::REQUEST.to_owned(), job::encode(&payload));
+        entries.insert(key::WORKSPACE_KEYS.to_owned(), job::encode(keys));
+        match &assignment {
+            Some(assignment) => {
+                entries.insert(key::ASSIGNMENT.to_owned(), job::encode(assignment));
+                secret
+                    .labels_mut()
+                    .insert(job::REUSABLE_LABEL.to_owned(), assignment.uid.clone());
+            }
+            None => entries.extend(launch.settings.secret_entries()),
+        }
+        secret.data.get_or_insert_default().extend(entries);
         let (api, name) = self.locate(&secret);
         api.replace(name, &post_params(), &secret).await?;
 
-        let ranges = self.limit_ranges(namespace).await?;
-        let job =
-            manifest::job(&settings, request, execution, &owner, &ranges).map_err(kube::Error::SerdeError)?;
-        self.api::<Job>(namespace).create(&post_params(), &job).await?;
+        if assignment.is_none() {
+            let identity = JobIdentity {
+                name: request.info.job_name(),
+                label: (WORKSPACE_LABEL, request.info.workspace.uid.clone()),
+                secret: owner,
+            };
+            self.create_job(&launch.job(&identity)?, &secret).await?;
+        }
         Ok(())
+    }
+
+    /// The entries for `secret` that give access to the states and to the provider cache. They are valid while the
+    /// Secret exists, for somewhat longer than `duration`.
+    pub(super) async fn credentials(
+        &self,
+        launch: &Launch<'_>,
+        secret: &Secret,
+        duration: Duration,
+    ) -> kube::Result<BTreeMap<String, ByteString>> {
+        let token = access::token(&self.client, launch.namespace(), secret, duration).await?;
+        let config = kubeconfig(
+            &launch.settings.cluster,
+            launch.namespace(),
+            &serde_json::json!({"token": token}),
+        );
+
+        let mut entries = BTreeMap::from([(key::KUBECONFIG.to_owned(), ByteString(config.into_bytes()))]);
+        if let Some(tickets) = &self.tickets {
+            let ticket = tickets.issue(&claims(launch, secret, duration));
+            entries.insert(key::PROVIDER_CACHE.to_owned(), job::encode(&ticket));
+        }
+        Ok(entries)
+    }
+
+    /// Creates a Job. If a ResourceQuota rejects it, records that in `owner`, so that its runs wait for that quota.
+    pub(super) async fn create_job(&self, manifest: &Job, owner: &Secret) -> kube::Result<()> {
+        let (secrets, name) = self.locate(owner);
+        let jobs = self.api::<Job>(&owner.namespace().unwrap_or_default());
+        match jobs.create(&post_params(), manifest).await {
+            Err(kube::Error::Api(status)) if Shortage::parse(&status.message).is_some() => {
+                let patch = Patch::Merge(job::patch(owner, key::REJECTED, &status.message));
+                secrets.patch(name, &patch_params(), &patch).await.map(drop)
+            }
+            result => result.map(drop),
+        }
     }
 }
 
-/// What the Job's ticket for the provider cache permits.
-fn claims(request: &RunRequest, secret: &Secret, account_uid: String) -> Claims {
-    let lifetime = request.timeout + access::TOKEN_MARGIN;
+/// What a ticket for the provider cache permits.
+fn claims(launch: &Launch<'_>, secret: &Secret, duration: Duration) -> Claims {
     Claims {
-        namespace: request.info.workspace.namespace.clone(),
+        namespace: launch.namespace().to_owned(),
         secret_name: secret.name_any(),
         secret_uid: secret.uid().unwrap_or_default(),
         expires_at: ashlar_clock::now()
-            .checked_add(lifetime)
+            .checked_add(duration + access::TOKEN_MARGIN)
             .unwrap_or(Timestamp::MAX),
         // `account_uid` identifies the ServiceAccount with which a namespace's Jobs access states and plans. Jobs with
         // the same account can already falsify each other's plans, so they may also share provider schemas. The
         // namespace's name is not used, because a later tenant can get the same name.
-        schema_scope: account_uid,
+        schema_scope: launch.account_uid.clone(),
         // A preview runs unreviewed code, so other Jobs must not receive schemas from it.
-        may_store_schemas: request.info.preview.is_none(),
+        may_store_schemas: launch.request.info.preview.is_none(),
     }
 }

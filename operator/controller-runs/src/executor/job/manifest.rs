@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{Execution, ServiceAccountToken, WORKSPACE_LABEL};
+use ashlar_api::{Execution, ServiceAccountToken};
 use ashlar_controller_model::{
     run::{
         job::{STORAGE_ACCOUNT, key, token_file, variable},
@@ -65,18 +65,32 @@ fn file_key(directory: usize, name: &str) -> String {
     format!("file-{directory}-{name}")
 }
 
-/// The Job of a run. `secret` refers to the run's Secret, which owns the Job.
+/// What identifies a Job.
+#[derive(Default)]
+pub(super) struct JobIdentity {
+    pub(super) name: String,
+    /// The label that relates the Job and its Pod to a Workspace, or to the runs of a reusable Job.
+    pub(super) label: (&'static str, String),
+    /// The Secret that owns the Job.
+    pub(super) secret: OwnerReference,
+}
+
+/// A Job that can execute `request`.
 pub(super) fn job(
     settings: &JobSettings,
     request: &RunRequest,
     execution: &Execution,
-    secret: &OwnerReference,
+    identity: &JobIdentity,
     limit_ranges: &[LimitRange],
 ) -> serde_json::Result<Job> {
-    let workspace = &request.info.workspace;
-    let labels = json!({"app.kubernetes.io/managed-by": "ashlar", WORKSPACE_LABEL: workspace.uid});
+    let JobIdentity {
+        name,
+        label: (label, value),
+        secret,
+    } = identity;
+    let labels = json!({"app.kubernetes.io/managed-by": "ashlar", *label: value});
     let mut template = json!(settings.template);
-    template["metadata"]["labels"][WORKSPACE_LABEL] = json!(workspace.uid);
+    template["metadata"]["labels"][*label] = json!(value);
 
     let pod = &mut template["spec"];
     pod["restartPolicy"] = json!("Never");
@@ -100,7 +114,7 @@ pub(super) fn job(
     mount_files(pod, settings, secret);
 
     serde_json::from_value(json!({
-        "metadata": {"name": request.info.job_name(), "labels": labels, "ownerReferences": [secret]},
+        "metadata": {"name": name, "labels": labels, "ownerReferences": [secret]},
         // Only the operator repeats a run, after it has evaluated the gate again.
         "spec": {"backoffLimit": 0, "template": template},
     }))
@@ -153,6 +167,8 @@ fn configure_container(
         literal(variable::SECRET, &secret.name),
         literal(variable::SECRET_UID, &secret.uid),
         literal(variable::TOKENS, TOKEN_DIRECTORY),
+        // This includes the default of a LimitRange. Without any limit, it is the node's allocatable storage.
+        json!({"name": variable::STORAGE_LIMIT, "valueFrom": {"resourceFieldRef": {"resource": "limits.ephemeral-storage"}}}),
     ];
     append(&mut container["env"], inherited.chain(connection));
 }

@@ -13,9 +13,11 @@
 //! | Module | Purpose |
 //! |---|---|
 //! | `launch` | Creates the Secret and the Job of a run |
+//! | `reuse` | Assigns a run to a reusable Job instead, and retires those Jobs |
+//! | `quota` | Queues the runs whose Pods a ResourceQuota has rejected |
 //! | `access` | Grants a Job access to states and plans |
 //! | `manifest`, `resources` | Build the Job, and select its container's requests and limits |
-//! | `progress` | Derives the state of a run from its Secret and its Pods |
+//! | `observe`, `progress` | Read a run's Secret and Pods, and derive its state from them |
 //! | `shared_outputs` | Answers a Job's query for the outputs of another Workspace |
 //! | [`objects`], [`diagnosis`] | Read a Job's Pods and explain their failures, also for the Jobs of checks |
 
@@ -24,8 +26,11 @@ pub mod diagnosis;
 pub(super) mod launch;
 mod manifest;
 pub mod objects;
+mod observe;
 mod progress;
+mod quota;
 mod resources;
+mod reuse;
 mod shared_outputs;
 
 use std::sync::Arc;
@@ -34,10 +39,9 @@ use ashlar_api::{PULL_REQUEST_LABEL, WORKSPACE_LABEL, Workspace};
 use ashlar_controller_model::{
     kubernetes::field_manager::patch_params,
     run::{
-        job::{self, JobReport, key},
+        job::{self, key},
         provider_cache::TicketIssuer,
-        request::{RunInfo, RunKind},
-        run_state::{Run, RunState},
+        request::RunInfo,
     },
 };
 use k8s_openapi::api::core::v1::{Pod, Secret};
@@ -47,10 +51,10 @@ use kube::{
     core::NamespaceResourceScope,
 };
 
-pub use self::manifest::{JobSettings, Setting};
-use self::{
-    diagnosis::PodCreation,
-    progress::{checked, reported_state},
+pub use self::{
+    manifest::{JobSettings, Setting},
+    quota::QuotaQueue,
+    reuse::Reuse,
 };
 
 /// Computes a MAC with a key that no Job has.
@@ -64,53 +68,12 @@ pub struct JobExecutor {
     pub settings: Arc<dyn Fn() -> JobSettings + Send + Sync>,
     /// Set if the provider cache is enabled.
     pub tickets: Option<TicketIssuer>,
+    /// Set if Jobs are reused.
+    pub reuse: Option<Reuse>,
+    pub quota: Arc<QuotaQueue>,
 }
 
 impl JobExecutor {
-    /// The run in a lane, if it belongs to the Workspace `uid`. Also answers the Job's query for shared outputs.
-    pub(super) async fn current(&self, namespace: &str, lane: &str, uid: &str) -> kube::Result<Option<Run>> {
-        let secret = read_secret(&self.cached_client, namespace, lane).await?;
-        let Some((secret, info)) = secret
-            .and_then(|secret| self.verify(secret))
-            .filter(|(_, info)| info.workspace.uid == uid)
-        else {
-            return Ok(None);
-        };
-
-        let mut run = reported_run(&secret, info.clone());
-        if run.result().is_some() {
-            return Ok(Some(run));
-        }
-
-        shared_outputs::respond(&self.client, &secret).await?;
-        let has_started = job::entry(&secret, key::REPORT).is_some();
-        let name = info.job_name();
-        let is_apply = matches!(info.kind, RunKind::Apply(_));
-        let (pods, creation) = objects::job_pods(&self.client, namespace, &name, None, has_started).await?;
-        if info.preview.is_none() && matches!(creation, PodCreation::Rejected(_)) {
-            self.remove_previews(namespace).await?;
-        }
-
-        let failure = progress::failure(&name, is_apply, &secret, &pods, &creation, ashlar_clock::now());
-        let Some(error) = failure else {
-            run.pending = (!has_started).then(|| progress::pending(&name, &pods, &creation));
-            run.state = progress::with_termination(run.state, &pods);
-            return Ok(Some(run));
-        };
-
-        // The Job may have reported its result just before its Pod ended.
-        let latest = read_secret(&self.client, namespace, lane).await?;
-        let Some(latest) = latest.filter(|latest| latest.metadata.uid == secret.metadata.uid) else {
-            return Ok(None);
-        };
-        let mut run = reported_run(&latest, info);
-        if run.result().is_none() {
-            run.state = RunState::failed(error);
-            run.transcript.finished_at = Some(ashlar_clock::now());
-        }
-        Ok(Some(run))
-    }
-
     /// Sends a command to the run's Job, by setting the key `command` in the Job's Secret.
     pub(super) async fn command(&self, run: &RunInfo, command: &str) -> kube::Result<()> {
         match self.secret_of(run).await? {
@@ -122,10 +85,11 @@ impl JobExecutor {
     /// Deletes the run's Secret. That revokes the Job's token, and the garbage collector then deletes the Job and the
     /// stored request of the run.
     pub(super) async fn remove(&self, run: &RunInfo) -> kube::Result<()> {
-        match self.secret_of(run).await? {
-            Some(secret) => self.delete(&secret).await,
-            None => Ok(()),
-        }
+        let Some(secret) = self.secret_of(run).await? else {
+            return Ok(());
+        };
+        self.delete(&secret).await?;
+        self.release_reusable_job(&secret).await
     }
 
     /// Deletes the Secret of any Job in a preview's lane. That is safe at any time, because a preview saves nothing.
@@ -174,7 +138,10 @@ impl JobExecutor {
 
         // Deleting the Secret revokes the Job's token, so a running Job could no longer save the state. The key
         // `ORPHANED` instead asks such a Job to delete the Secret itself when it ends.
-        let selector = format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default());
+        let selector = match secret.labels().get(job::REUSABLE_LABEL) {
+            Some(job) => format!("{}={job}", job::REUSABLE_LABEL),
+            None => format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default()),
+        };
         let pods = self.pods(namespace, &selector).await?;
         if progress::may_be_running(&secret, &pods, ashlar_clock::now()) {
             self.set_key(&secret, key::ORPHANED).await
@@ -238,19 +205,4 @@ async fn read_secret(client: &Client, namespace: &str, lane: &str) -> kube::Resu
         .get_opt(&job::secret_name(lane))
         .await?;
     Ok(secret.filter(|secret| secret.type_.as_deref() == Some(job::SECRET_TYPE)))
-}
-
-/// The run according to its Secret alone.
-fn reported_run(secret: &Secret, info: RunInfo) -> Run {
-    let (state, transcript) = match job::decode(secret, key::REPORT) {
-        Some(JobReport { state, transcript }) => (Some(checked(state, &info)), transcript),
-        None => (None, Default::default()),
-    };
-    Run {
-        is_job: true,
-        pending: None,
-        state: reported_state(state, secret),
-        transcript,
-        info,
-    }
 }

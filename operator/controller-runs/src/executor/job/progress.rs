@@ -4,12 +4,12 @@
 //! Job that is killed or never starts reports nothing, so [`failure`] derives its error from the Pods.
 //! `JobExecutor::current` calls these functions whenever it reads the run.
 
-use ashlar_api::{PlanKind, Reason, escape_line};
+use ashlar_api::{PlanKind, ProgressStatus, Reason, escape_line};
 use ashlar_controller_model::run::{
     job::{entry, key},
     request::{Cause, Precondition, RunInfo, RunKind},
     result::{Outcome, RunError},
-    run_state::{RunState, StopCause},
+    run_state::{Run, RunState, StopCause},
 };
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::{Pod, Secret};
@@ -18,6 +18,16 @@ use super::diagnosis::{self, PodCreation, quote};
 
 /// Leaves time for a cluster autoscaler to add a node.
 const POD_START_TIMEOUT: SignedDuration = SignedDuration::from_mins(10);
+/// The kubelet reports an eviction only after the container has ended. This is how long the operator waits for that.
+const EVICTION_DELAY: SignedDuration = SignedDuration::from_secs(15);
+
+/// The time since a Secret was created.
+pub(super) fn age(secret: &Secret) -> SignedDuration {
+    let created = secret.metadata.creation_timestamp.as_ref();
+    created.map_or(SignedDuration::ZERO, |time| {
+        ashlar_clock::now().duration_since(time.0)
+    })
+}
 
 /// Whether a Job that executes `run` can have this outcome.
 fn can_report(outcome: &Outcome, run: &RunInfo) -> bool {
@@ -60,10 +70,7 @@ pub(super) fn checked(state: RunState, run: &RunInfo) -> RunState {
 
 /// Whether the Job has started and one of its Pods has not ended.
 pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> bool {
-    entry(secret, key::REPORT).is_some()
-        && pods
-            .iter()
-            .any(|pod| pod_problem(pod, SignedDuration::ZERO, now).is_none())
+    entry(secret, key::REPORT).is_some() && pods.iter().any(|pod| pod_problem(pod, now).is_none())
 }
 
 /// The state that the Job has `reported`, advanced by the commands in the Secret that the Job has not seen yet.
@@ -88,6 +95,69 @@ pub(super) fn with_termination(mut state: RunState, pods: &[Pod]) -> RunState {
         stopping.get_or_insert(StopCause::Cancelled);
     }
     state
+}
+
+/// Whether the run has ended without reaching a result of its own.
+pub(super) fn is_interrupted(state: &RunState) -> bool {
+    let RunState::Finished(result) = state else {
+        return false;
+    };
+    matches!(
+        result.outcome,
+        Err(RunError::Cancelled(_)
+            | RunError::Abandoned
+            | RunError::Failed {
+                reason: Reason::Interrupted,
+                ..
+            })
+    )
+}
+
+/// Completes a run that the termination of its Pod has interrupted.
+///
+/// An eviction can recur, so it becomes a failure, which is counted and retried with a backoff. The run appears as
+/// stopping until the Pod shows whether it was evicted.
+pub(super) fn after_termination(mut run: Run, job: &str, pods: &[Pod], now: Timestamp) -> Run {
+    let RunState::Finished(result) = &mut run.state else {
+        return run;
+    };
+
+    if let Some(cause) = pods
+        .iter()
+        .find_map(|pod| diagnosis::eviction(pod.status.as_ref()?))
+    {
+        let mut message = format!("Job {job} was stopped: {}.", evicted(&cause));
+        if let Err(RunError::Cancelled(details) | RunError::Failed { message: details, .. }) = &result.outcome
+            && matches!(run.info.kind, RunKind::Apply(_))
+        {
+            message = format!("{message}\n{details}");
+        }
+        result.outcome = Err(RunError::failed(Reason::Interrupted, message));
+        return run;
+    }
+
+    let is_undecided = |pod: &Pod| {
+        pod.metadata.deletion_timestamp.is_none() && !pod.status.as_ref().is_some_and(diagnosis::has_ended)
+    };
+    if pods.iter().any(is_undecided) && is_recent(run.transcript.finished_at, now) {
+        run.state = RunState::Running {
+            lock_id: None,
+            progress: ProgressStatus::default(),
+            stopping: Some(StopCause::Cancelled),
+        };
+    }
+    run
+}
+
+fn evicted(cause: &str) -> String {
+    format!(
+        "its Pod was evicted ({cause}). If the Pod lacks memory or storage, raise spec.execution.resources"
+    )
+}
+
+/// Whether a container ended so recently that its Pod may still report an eviction.
+fn is_recent(end: Option<Timestamp>, now: Timestamp) -> bool {
+    end.is_some_and(|end| now.duration_since(end).abs() < EVICTION_DELAY)
 }
 
 /// Describes a Job that has not started yet.
@@ -125,7 +195,7 @@ pub(super) fn failure(
     // A Job has not failed while any of its Pods can still run.
     let mut problems: Vec<_> = pods
         .iter()
-        .map(|pod| pod_problem(pod, age, now))
+        .map(|pod| pod_problem(pod, now))
         .collect::<Option<_>>()?;
     let problem = match problems.pop() {
         Some(problem) => problem,
@@ -145,9 +215,8 @@ pub(super) fn failure(
     Some(RunError::failed(Reason::RunLost, message))
 }
 
-/// Describes why the Pod cannot finish the run. Returns `None` while it is running or can still start. `age` is the
-/// time since the Job's Secret was created, and limits how long the Pod may be pending.
-fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String> {
+/// Describes why the Pod cannot finish the run. Returns `None` while it is running or can still start.
+fn pod_problem(pod: &Pod, now: Timestamp) -> Option<String> {
     let status = pod.status.clone().unwrap_or_default();
     let state = diagnosis::container_state(&status, super::manifest::CONTAINER);
     if diagnosis::is_out_of_memory(&state) {
@@ -155,31 +224,35 @@ fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String>
             "it ran out of memory (OOMKilled). Raise spec.execution.resources.limits.memory".to_owned(),
         );
     }
+    let has_ended = diagnosis::has_ended(&status);
+    if let Some(cause) = diagnosis::eviction(&status).filter(|_| has_ended || state.terminated.is_some()) {
+        return Some(evicted(&cause));
+    }
     if let Some(failure) = diagnosis::pod_failure(&status) {
         return Some(failure);
     }
     if let Some(end) = state.terminated {
+        let may_be_evicted = !has_ended && is_recent(end.finished_at.map(|time| time.0), now);
         let cause = quote(end.reason, end.message);
-        return Some(format!(
-            "its container exited with code {} ({cause})",
-            end.exit_code
-        ));
+        return (!may_be_evicted)
+            .then(|| format!("its container exited with code {} ({cause})", end.exit_code));
     }
 
     // The deletion time is the end of the grace period. A Pod on an unreachable node remains after it.
     let is_deleted = matches!(&pod.metadata.deletion_timestamp, Some(time) if time.0 < now);
-    if is_deleted || diagnosis::has_ended(&status) {
+    if is_deleted || has_ended {
         return Some("its Pod was terminated".to_owned());
     }
 
-    let is_overdue = status.phase.as_deref() == Some("Pending") && age > POD_START_TIMEOUT;
+    let created = pod.metadata.creation_timestamp.as_ref();
+    let is_overdue = status.phase.as_deref() == Some("Pending")
+        && created.is_some_and(|time| now.duration_since(time.0) > POD_START_TIMEOUT);
     diagnosis::start_error(&state)
         .or_else(|| is_overdue.then(|| diagnosis::pending_for(&status, POD_START_TIMEOUT)))
 }
 
 #[cfg(test)]
 mod tests {
-    use ashlar_api::ProgressStatus;
     use k8s_openapi::api::events::v1::Event;
     use serde_json::{Value, json};
 
@@ -214,7 +287,7 @@ mod tests {
 
     fn pod(phase: &str, state: Value) -> Value {
         let container = json!({"name": "ashlar", "state": state});
-        json!({"metadata": {}, "status": {"phase": phase, "containerStatuses": [container]}})
+        json!({"metadata": {"creationTimestamp": Timestamp::UNIX_EPOCH}, "status": {"phase": phase, "containerStatuses": [container]}})
     }
 
     #[test]
@@ -235,7 +308,7 @@ mod tests {
     fn creation(reasons: &[&str]) -> PodCreation {
         let event = |reason: &&str| Event {
             reason: Some((*reason).to_owned()),
-            note: Some("exceeded quota: pods.".to_owned()),
+            note: Some("denied by a webhook.".to_owned()),
             ..Event::default()
         };
         PodCreation::of(&Vec::from_iter(reasons.iter().map(event)))
@@ -246,10 +319,10 @@ mod tests {
         let rejected = creation(&["FailedCreate"]);
         assert_eq!(
             pending("j", &[], &rejected),
-            "Job j cannot create its Pod yet: exceeded quota: pods."
+            "Job j cannot create its Pod yet: denied by a webhook."
         );
         assert_eq!(judge_with(&[], None, &rejected, 59), "");
-        assert!(judge_with(&[], None, &rejected, 60).ends_with("it has no Pod (exceeded quota: pods)."));
+        assert!(judge_with(&[], None, &rejected, 60).ends_with("it has no Pod (denied by a webhook)."));
     }
 
     #[test]
@@ -293,14 +366,69 @@ mod tests {
         assert!(judge(&[key::REPORT], Some(killed), 1).contains("ran out of memory"));
     }
 
-    #[test]
-    fn a_job_cannot_report_a_fetch() {
+    fn plan() -> RunInfo {
         let workspace = json!({"namespace": "n", "name": "w", "uid": "u", "terraform_workspace": "default"});
         let run = json!({
             "id": {"workspace_uid": "u", "requested_at": Timestamp::UNIX_EPOCH}, "workspace": workspace, "generation": 1,
             "kind": {"Plan": ["Apply", "Interval"]}, "annotations": {},
         });
-        let run = serde_json::from_value(run).unwrap();
+        serde_json::from_value(run).unwrap()
+    }
+
+    /// A Pod whose container has just been killed, before and after the kubelet reports the eviction.
+    fn evicted_pod() -> [Value; 2] {
+        let end =
+            json!({"terminated": {"exitCode": 137, "reason": "Error", "finishedAt": Timestamp::UNIX_EPOCH}});
+        let mut reported = pod("Failed", end.clone());
+        reported["status"]["reason"] = json!("Evicted");
+        reported["status"]["message"] = json!("Too much storage.");
+        [pod("Running", end), reported]
+    }
+
+    #[test]
+    fn a_killed_job_is_lost_once_its_pod_shows_whether_it_was_evicted() {
+        let [before, after] = evicted_pod();
+        assert_eq!(judge(&[key::REPORT], Some(before.clone()), 1), "");
+        assert!(judge(&[key::REPORT], Some(before), 15).contains("exited with code 137"));
+        assert!(judge(&[key::REPORT], Some(after), 1).contains("was evicted (Too much storage)"));
+    }
+
+    #[test]
+    fn only_an_eviction_turns_a_terminated_run_into_a_failure() {
+        let cancelled = RunState::failed(RunError::Cancelled("Stopped.".to_owned()));
+        let state = |pod: &Value, seconds| {
+            let mut run = Run {
+                info: plan(),
+                state: cancelled.clone(),
+                transcript: Default::default(),
+                is_job: true,
+                pending: None,
+                needs_quick_poll: false,
+            };
+            run.transcript.finished_at = Some(Timestamp::UNIX_EPOCH);
+            let pods = [serde_json::from_value(pod.clone()).unwrap()];
+            after_termination(run, "j", &pods, Timestamp::from_second(seconds).unwrap()).state
+        };
+        let is_failure = |state: RunState, text: &str| {
+            matches!(&state, RunState::Finished(result) if matches!(&result.outcome,
+                Err(RunError::Failed { reason: Reason::Interrupted, message }) if message.contains(text)))
+        };
+
+        let [mut before, after] = evicted_pod();
+        assert!(matches!(state(&before, 1), RunState::Running { .. }));
+        assert_eq!(state(&before, 15), cancelled);
+        assert!(is_failure(state(&after, 1), "Too much storage"));
+
+        before["metadata"]["deletionTimestamp"] = json!(Timestamp::UNIX_EPOCH);
+        assert_eq!(state(&before, 1), cancelled);
+        let drain = json!({"type": "DisruptionTarget", "status": "True", "reason": "EvictionByEvictionAPI"});
+        before["status"]["conditions"] = json!([drain]);
+        assert!(is_failure(state(&before, 1), "EvictionByEvictionAPI"));
+    }
+
+    #[test]
+    fn a_job_cannot_report_a_fetch() {
+        let run = plan();
         let finished = |outcome: Result<Outcome, RunError>| RunState::Finished(Box::new(outcome.into()));
         let abandoned = finished(Err(RunError::Abandoned));
         assert_eq!(checked(abandoned.clone(), &run), abandoned);

@@ -41,6 +41,10 @@ pub(super) fn not_begun(
         };
     }
 
+    if let Some(problem) = check.storage_problem() {
+        return RunError::failed(Reason::JobFailed, format!("{UNUSED}\n{problem}"));
+    }
+
     let handle = &session.handle;
     let diags = without_migration_advice(outcome.diags);
     handle.set_diagnostics(&diags, &outcome.sources, &redactor);

@@ -10,7 +10,10 @@
 
 use std::{
     collections::BTreeSet,
-    sync::atomic::{AtomicBool, Ordering},
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use ashlar_addr::ProviderConfig;
@@ -48,7 +51,7 @@ impl ApplyStart<'_> {
     }
 }
 
-/// Stops an apply whose providers would use other destinations than the plan did.
+/// Stops an apply whose providers would use other destinations than the plan did, or whose Job lacks storage.
 pub(super) struct DestinationCheck<'a> {
     start: &'a ApplyStart<'a>,
     reviewed: &'a BoundDestinations,
@@ -56,6 +59,8 @@ pub(super) struct DestinationCheck<'a> {
     has_begun: AtomicBool,
     /// The names of the settings that differ from the plan.
     changed: Mutex<BTreeSet<String>>,
+    /// Set if the apply's Job would be evicted for its use of ephemeral storage.
+    storage_problem: OnceLock<String>,
 }
 
 impl<'a> DestinationCheck<'a> {
@@ -70,11 +75,16 @@ impl<'a> DestinationCheck<'a> {
             hooks,
             has_begun: AtomicBool::new(false),
             changed: Mutex::default(),
+            storage_problem: OnceLock::new(),
         }
     }
 
     pub(super) fn has_begun(&self) -> bool {
         self.has_begun.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn storage_problem(&self) -> Option<&String> {
+        self.storage_problem.get()
     }
 
     /// Explains which arguments stopped the apply, if any did.
@@ -94,6 +104,15 @@ impl<'a> DestinationCheck<'a> {
             changed.extend(self.reviewed.contradictions(&block, &arguments, keys));
         }
         describe_changes(&changed)
+    }
+
+    fn verify_storage(&self) -> Result<(), Diags> {
+        let job = self.start.session.env.job.as_ref();
+        let Some(problem) = job.and_then(|job| job.storage.as_ref()?.problem()) else {
+            return Ok(());
+        };
+        let problem = self.storage_problem.get_or_init(|| problem);
+        Err(Diag::error("Not enough ephemeral storage", problem.clone()).into())
     }
 
     fn verify(&self, blocks: BlockArguments) -> Result<(), Diags> {
@@ -135,6 +154,7 @@ impl Preflight for DestinationCheck<'_> {
 
     async fn begin(&self) -> Result<(), Diags> {
         self.verify(BlockArguments::new())?;
+        self.verify_storage()?;
         self.start.begin().await?;
         self.has_begun.store(true, Ordering::Relaxed);
         Ok(())

@@ -13,6 +13,7 @@ use ashlar_store::kube::{Presence, WorkspaceKeys};
 use kube::Client;
 use parking_lot::Mutex;
 
+use super::storage_limit::StorageLimit;
 use crate::run::{
     fetch::shared::SharedFetcher,
     inputs::{credentials::CredentialStore, workdir::Workdirs},
@@ -26,6 +27,18 @@ pub(crate) struct RunEnv {
     pub(crate) keys: WorkspaceKeys,
     /// Limits the number of concurrent runs of this kind.
     pub(crate) queue: Arc<FairQueue>,
+    pub(crate) job: Option<Arc<JobResources>>,
+}
+
+/// What a run has to itself in a Job, even if the Job executes other runs too. It takes precedence over the
+/// corresponding [`SharedResources`].
+pub struct JobResources {
+    /// Uses the run's own storage token.
+    pub client: Client,
+    pub presence: Presence,
+    /// The runner's settings, with the run's own ticket for the provider cache.
+    pub runner: Settings,
+    pub storage: Option<StorageLimit>,
 }
 
 /// The settings and caches that the runs of one process share.

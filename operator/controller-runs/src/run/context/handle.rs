@@ -56,6 +56,8 @@ struct Inner {
     state: RunState,
     /// The progress that the next report copies to `state`.
     progress: ProgressStatus,
+    /// Whether the run has left the queue.
+    is_admitted: bool,
     timed_out: bool,
     shut_down: bool,
     transcript: Transcript,
@@ -95,6 +97,7 @@ impl RunHandle {
             transcript: inner.transcript.clone(),
             is_job: false,
             pending: None,
+            needs_quick_poll: false,
         }
     }
 
@@ -111,6 +114,15 @@ impl RunHandle {
 
     pub(in crate::run) fn is_destroy_prevented(&self) -> bool {
         self.inner.lock().is_destroy_prevented
+    }
+
+    pub(in crate::run) fn note_admitted(&self) {
+        self.inner.lock().is_admitted = true;
+    }
+
+    pub(crate) fn is_queued(&self) -> bool {
+        let inner = self.inner.lock();
+        inner.state == RunState::Started && !inner.is_admitted
     }
 
     /// Adds a line to the log of the Run.

@@ -8,6 +8,7 @@
 //! | `log_line` | Describes the engine's events for the log of a Run |
 //! | `hooks` | Adjusts the engine's behavior, and records the providers' arguments |
 //! | `marker` | Reveals that a restart has interrupted a plan |
+//! | [`storage_limit`] | Compares a Job's files with its limit for ephemeral storage |
 
 pub mod env;
 pub(crate) mod handle;
@@ -15,3 +16,4 @@ pub(super) mod hooks;
 pub(super) mod log_line;
 pub(super) mod marker;
 pub(super) mod session;
+pub mod storage_limit;

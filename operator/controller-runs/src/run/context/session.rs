@@ -26,7 +26,7 @@ use ashlar_plan::Plan;
 use ashlar_provider::{KeepAlive, container_memory_percent};
 use ashlar_runner::{ProviderReuse, Settings, until_stopped};
 use ashlar_state::State;
-use ashlar_store::kube::{PlanStore, Slot};
+use ashlar_store::kube::{PlanStore, Presence, Slot};
 use ashlar_value::Dialect;
 use jiff::Timestamp;
 use kube::Client;
@@ -82,7 +82,17 @@ pub(in crate::run) struct RunSession {
 
 impl RunSession {
     pub(in crate::run) fn client(&self) -> &Client {
-        &self.env.shared.client
+        self.env
+            .job
+            .as_ref()
+            .map_or(&self.env.shared.client, |job| &job.client)
+    }
+
+    pub(in crate::run) fn presence(&self) -> &Presence {
+        self.env
+            .job
+            .as_ref()
+            .map_or(&self.env.shared.presence, |job| &job.presence)
     }
 
     pub(in crate::run) fn slot(&self) -> Result<Slot, Diags> {
@@ -90,7 +100,10 @@ impl RunSession {
     }
 
     pub(in crate::run) fn cached_client(&self) -> &Client {
-        &self.env.shared.cached_client
+        self.env
+            .job
+            .as_ref()
+            .map_or(&self.env.shared.cached_client, |job| &job.client)
     }
 
     /// The Workspace's own ServiceAccount, which a plan's digest covers and its review shows. A preview can run as
@@ -126,6 +139,7 @@ impl RunSession {
             let permit = queue.admit_as(priority, &self.workspace.namespace, due).await;
             self.wait_for_memory(priority).await;
             let active = self.env.shared.active_runs.enter(&self.workspace.namespace);
+            self.handle.note_admitted();
             (permit, active)
         };
         until_stopped(&self.handle.stop, admission)
@@ -312,12 +326,16 @@ impl RunSession {
         sidecars.retain(|provider, _| inputs.sidecars.contains(&provider.to_string()));
 
         let restarts = self.restarts_sidecars.load(Ordering::Relaxed);
-        let installer = self.env.shared.runner.installer.clone();
+        let runner = self
+            .env
+            .job
+            .as_ref()
+            .map_or(&self.env.shared.runner, |job| &job.runner);
         Settings {
-            installer: installer.with_tenant(&self.workspace.namespace),
+            installer: runner.installer.clone().with_tenant(&self.workspace.namespace),
             sidecars: Arc::new(sidecars),
-            turns: Arc::new(self.env.shared.runner.turns.with_restart(restarts)),
-            ..self.env.shared.runner.clone()
+            turns: Arc::new(runner.turns.with_restart(restarts)),
+            ..runner.clone()
         }
     }
 

@@ -1,4 +1,5 @@
-//! Cleans up the Jobs of deleted Workspaces. No reconcile does so, because the Workspace is gone.
+//! Cleans up the Jobs of deleted Workspaces, and the reusable Jobs that have lost their Pod. No reconcile does so, because
+//! they belong to no Workspace.
 //!
 //! Each Job communicates with the operator through a Secret that names its Workspace. A periodic *sweep* lists those
 //! Secrets to find the Jobs.
@@ -10,13 +11,14 @@ use ashlar_controller_model::{
     run::job::{SECRET_TYPE, WORKSPACE_NAME},
 };
 use ashlar_controller_reconciler::workspace::context::Context;
+use ashlar_controller_runs::executor::job::JobExecutor;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, ResourceExt, api::ListParams, core::PartialObjectMeta};
 
 const INTERVAL: Duration = Duration::from_secs(300);
 
 /// Runs until it is dropped. The first sweep covers the Workspaces that were deleted while the operator was not running.
-pub(in crate::manager) async fn sweep(context: Arc<Context>, api: Api<Secret>) {
+pub(in crate::manager) async fn sweep(context: Arc<Context>, jobs: Arc<JobExecutor>, api: Api<Secret>) {
     let params = ListParams::default()
         .fields(&format!("type={SECRET_TYPE}"))
         .match_any();
@@ -28,6 +30,9 @@ pub(in crate::manager) async fn sweep(context: Arc<Context>, api: Api<Secret>) {
                 }
             }
             Err(error) => tracing::warn!(error = api_error(&error), "failed to list the Secrets of Jobs"),
+        }
+        if let Err(error) = jobs.sweep_reusable_jobs(&api).await {
+            tracing::warn!(error = api_error(&error), "failed to clean up the reusable Jobs");
         }
         ashlar_clock::sleep(INTERVAL).await;
     }

@@ -8,22 +8,44 @@ use k8s_openapi::api::core::v1::Secret;
 
 use crate::manager::{args::ProviderArgs, installer::credential_files, provider_cache::CacheClient};
 
-/// Makes the Job request schemas and providers from the operator's cache. Does nothing if the Job's Secret has no
-/// *ticket*, which holds the cache's address and the credentials for it.
-pub(super) fn connect(settings: &mut Settings, args: &ProviderArgs, secret: &Secret) {
-    let Some(ticket) = job::decode(secret, key::PROVIDER_CACHE) else {
-        return;
-    };
+/// Makes a Job request schemas and providers from the operator's cache. Has no effect if a Secret has no *ticket*, which
+/// holds the cache's address and the credentials for it.
+pub(super) struct ProviderCache {
+    supplies_packages: bool,
+}
 
-    let client = Arc::new(CacheClient(ticket));
-    settings.schemas.use_upstream(client.clone());
-    if has_own_settings(args, secret) {
-        tracing::info!(
-            "installing providers without the cache, because this Job has its own credentials or methods"
-        );
-    } else {
-        settings.installer = settings.installer.clone().with_upstream(client);
+impl ProviderCache {
+    /// Connects the schemas, which all runs of the Job share. `secret` owns the Job.
+    pub(super) fn connect(settings: &Settings, args: &ProviderArgs, secret: &Secret) -> Self {
+        let Some(client) = client(secret) else {
+            return Self {
+                supplies_packages: false,
+            };
+        };
+
+        settings.schemas.use_upstream(client);
+        let supplies_packages = !has_own_settings(args, secret);
+        if !supplies_packages {
+            tracing::info!(
+                "installing providers without the cache, because this Job has its own credentials or methods"
+            );
+        }
+        Self { supplies_packages }
     }
+
+    /// The settings for the run with this Secret. Each run has its own connection, so that an outage of the cache does
+    /// not affect later runs.
+    pub(super) fn for_run(&self, shared: &Settings, secret: &Secret) -> Settings {
+        let mut settings = shared.clone();
+        if let Some(client) = client(secret).filter(|_| self.supplies_packages) {
+            settings.installer = settings.installer.with_upstream(client);
+        }
+        settings
+    }
+}
+
+fn client(secret: &Secret) -> Option<Arc<CacheClient>> {
+    Some(Arc::new(CacheClient(job::decode(secret, key::PROVIDER_CACHE)?)))
 }
 
 /// Whether the Job has registry credentials or installation methods from its image or Pod template, and not from the

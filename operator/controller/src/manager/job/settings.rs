@@ -14,7 +14,7 @@ use k8s_openapi::api::core::v1::PodTemplateSpec;
 use serde_json::Value;
 
 use crate::manager::{
-    args::OperatorArgs,
+    args::{OperatorArgs, WarmArgs},
     installer::{credential_files, read_cli_config},
 };
 
@@ -106,7 +106,7 @@ fn files(args: &OperatorArgs) -> BTreeMap<&'static str, BTreeMap<String, Vec<u8>
     files
 }
 
-/// The settings as environment variables. Jobs inherit no sidecars, process reuse, provider user or cgroups.
+/// The settings as environment variables. Jobs inherit no sidecars, provider user or cgroups.
 fn env(args: &OperatorArgs) -> Vec<Setting> {
     let OperatorArgs {
         providers,
@@ -163,9 +163,26 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
         .iter()
         .map(|(name, value)| public_setting(name, value.to_string()))
         .collect();
+    if args.jobs.job_reuse {
+        settings.extend(process_reuse(&args.warm));
+    }
     settings.extend(secret_settings(args));
     settings.retain(|setting| !setting.value.is_empty());
     settings
+}
+
+/// The settings for the reuse of provider processes, which only a reusable Job reads.
+fn process_reuse(warm: &WarmArgs) -> [Setting; 7] {
+    let values: [(&str, &dyn Display); 7] = [
+        ("ASHLAR_WARM_IDLE", &warm.warm_idle),
+        ("ASHLAR_WARM_AGE", &warm.warm_age),
+        ("ASHLAR_WARM_MIB", &warm.warm_mib),
+        ("ASHLAR_WARM_PROVIDER_MIB", &warm.warm_provider_mib),
+        ("ASHLAR_WARM_PER_WORKSPACE", &warm.warm_per_workspace),
+        ("ASHLAR_WARM_COUNT", &warm.warm_count),
+        ("ASHLAR_WARM_SHARE_FOR_CHECKS", &warm.warm_share_for_checks),
+    ];
+    values.map(|(name, value)| public_setting(name, value.to_string()))
 }
 
 fn public_setting(name: &'static str, value: String) -> Setting {

@@ -25,6 +25,7 @@ use ashlar_controller_reconciler::{
     },
     workspace::context::Context,
 };
+use ashlar_controller_runs::executor::job::JobExecutor;
 use futures::{StreamExt, TryStreamExt, future::join_all, stream::BoxStream};
 use k8s_openapi::api::core::v1::ObjectReference;
 use kube::{
@@ -46,8 +47,8 @@ pub(super) struct Watches {
     pub(super) readiness: Arc<Readiness>,
     /// Whether Workspaces can refer to ServiceAccounts.
     pub(super) service_accounts: bool,
-    /// Whether runs can execute as Jobs.
-    pub(super) jobs: bool,
+    /// Set if runs can execute as Jobs.
+    pub(super) jobs: Option<Arc<JobExecutor>>,
     /// Moves the states out of namespaces that are being deleted.
     pub(super) rescue: Option<Arc<StateRescue>>,
     /// Selects the Workspaces of this *shard*, which is the subset that this operator deployment reconciles.

@@ -98,8 +98,12 @@ impl Watches {
             tasks.spawn(self.clone().watch_flux(scope.clone(), kind));
         }
 
-        if self.jobs {
-            tasks.spawn(sweep(self.context.clone(), scoped_api(&self.client, scope)));
+        if let Some(jobs) = &self.jobs {
+            tasks.spawn(sweep(
+                self.context.clone(),
+                jobs.clone(),
+                scoped_api(&self.client, scope),
+            ));
         }
     }
 

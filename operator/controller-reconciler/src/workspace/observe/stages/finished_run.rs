@@ -57,13 +57,13 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
 }
 
 /// Clears the last failure, which ends its backoff. A deletion clears any failure. An edit clears only a failed Job, or
-/// a lost run of a Workspace with `spec.execution`, because the edit may have corrected the Job's settings.
+/// a lost or evicted run of a Workspace with `spec.execution`, because the edit may have corrected the Job's settings.
 fn retry_after_edit_or_deletion(status: &mut WorkspaceStatus, workspace: &Workspace) {
     status
         .last_failure
         .take_if(|failure| match Reason::parse(&failure.reason) {
             Some(Reason::JobFailed) => true,
-            Some(Reason::RunLost) if workspace.spec.execution.is_some() => true,
+            Some(Reason::RunLost | Reason::Interrupted) if workspace.spec.execution.is_some() => true,
             _ => workspace.metadata.deletion_timestamp.is_some(),
         });
 }

@@ -1,0 +1,252 @@
+//! Assigns runs to reusable Jobs, and deletes the reusable Jobs that cannot delete themselves.
+//!
+//! Runs form a *group* if their Jobs would be equal in everything but the name. The names of a group's Secrets follow
+//! from a hash of that Job, so all replicas of the operator find the same ones. A new image or setting gives another
+//! group, and the earlier group's Job ends once it is idle.
+//!
+//! A Job is *open* until its Secret has the key `CLOSED`, and only an open Job gets further runs. A closed Job still
+//! finishes its runs, so a group has several names.
+//!
+//! A Workspace is *isolated* if a reusable Job has lost or declined its run. Its next run gets a Pod of its own.
+
+use std::collections::BTreeSet;
+
+use ashlar_controller_model::{
+    kubernetes::field_manager::{patch_params, post_params},
+    run::{
+        job::{self, Assignment, REUSABLE_LABEL, REUSABLE_SECRET_TYPE, key},
+        request::RunInfo,
+    },
+};
+use jiff::SignedDuration;
+use k8s_openapi::api::core::v1::{Secret, ServiceAccount};
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{ListParams, ObjectMeta, Patch},
+};
+use parking_lot::Mutex;
+use serde_json::json;
+
+use super::{JobExecutor, launch::Launch, manifest::JobIdentity, progress};
+
+/// If a group has this many closed Jobs, its further runs get Pods of their own.
+const MAX_JOBS_PER_GROUP: usize = 4;
+/// A Job that is older than this, and has neither started nor got a run, is not about to get one.
+const UNUSED_AFTER: SignedDuration = SignedDuration::from_mins(1);
+
+#[derive(Default)]
+pub struct Reuse {
+    /// The UIDs of the isolated Workspaces. A restart forgets them, which costs at most one more lost Job.
+    isolated: Mutex<BTreeSet<String>>,
+}
+
+impl JobExecutor {
+    /// Finds or creates an open Job for the run. Returns `None` if the run needs a Pod of its own.
+    pub(super) async fn assign(&self, launch: &Launch<'_>) -> kube::Result<Option<Assignment>> {
+        let request = launch.request;
+        let is_isolated = |reuse: &Reuse| reuse.isolated.lock().contains(&request.info.workspace.uid);
+        if self.reuse.as_ref().is_none_or(is_isolated)
+            || !request.is_for_reusable_job()
+            || request.history.was_interrupted
+        {
+            return Ok(None);
+        }
+
+        let group = self.group(launch).await?;
+        let mut unused_name = None;
+        for index in 0..MAX_JOBS_PER_GROUP {
+            let name = format!("ashlar-job-{group:.24}-r{index}");
+            match read(&self.cached_client, launch.namespace(), &name).await? {
+                Some(secret) if is_open(&secret) => return Ok(Some(self.assignment(&secret))),
+                Some(_) => {}
+                None => _ = unused_name.get_or_insert(name),
+            }
+        }
+
+        match unused_name {
+            Some(name) => self.create_reusable_job(launch, &name).await,
+            None => Ok(None),
+        }
+    }
+
+    /// A hash of everything that the run's Pod would depend on.
+    async fn group(&self, launch: &Launch<'_>) -> kube::Result<String> {
+        // The tokens of a Pod become invalid if its ServiceAccount is replaced.
+        let accounts = Api::<ServiceAccount>::namespaced(self.cached_client.clone(), launch.namespace());
+        let account = match &launch.request.settings.service_account {
+            Some(name) => accounts.get_opt(name).await?,
+            None => None,
+        };
+
+        let parts = json!([
+            env!("CARGO_PKG_VERSION"),
+            launch.account_uid,
+            account.and_then(|account| account.metadata.uid),
+            launch.job(&JobIdentity::default())?,
+            launch.settings.cluster,
+            Vec::from_iter(launch.settings.secret_entries()),
+        ]);
+        Ok((self.sign)(parts.to_string().as_bytes()))
+    }
+
+    /// Creates a Secret and its Job. If another run has just created the Secret, uses that run's Job instead.
+    async fn create_reusable_job(&self, launch: &Launch<'_>, name: &str) -> kube::Result<Option<Assignment>> {
+        let labels = [("app.kubernetes.io/managed-by".to_owned(), "ashlar".to_owned())];
+        let secret = Secret {
+            metadata: ObjectMeta {
+                name: Some(name.to_owned()),
+                labels: Some(labels.into()),
+                ..ObjectMeta::default()
+            },
+            type_: Some(REUSABLE_SECRET_TYPE.to_owned()),
+            ..Secret::default()
+        };
+        let secret = match self.api(launch.namespace()).create(&post_params(), &secret).await {
+            Err(kube::Error::Api(status)) if status.is_already_exists() => {
+                let existing = read(&self.client, launch.namespace(), name).await?;
+                return Ok(existing.filter(is_open).map(|secret| self.assignment(&secret)));
+            }
+            result => result?,
+        };
+
+        let result = self.start_reusable_job(launch, &secret).await;
+        if result.is_err() {
+            // If the deletion fails too, the Job's runs or the next sweep notice that it has no Pod.
+            let _ = self.delete(&secret).await;
+        }
+        result.map(Some)
+    }
+
+    async fn start_reusable_job(&self, launch: &Launch<'_>, secret: &Secret) -> kube::Result<Assignment> {
+        let assignment = self.assignment(secret);
+        let mut entries = self.credentials(launch, secret, job::MAX_REUSE).await?;
+        entries.extend(launch.settings.secret_entries());
+        entries.insert(key::ASSIGNMENT.to_owned(), job::encode(&assignment));
+
+        let metadata = json!({"uid": assignment.uid, "labels": {REUSABLE_LABEL: assignment.uid}});
+        let patch = Patch::Merge(json!({"metadata": metadata, "data": entries}));
+        let (api, name) = self.locate(secret);
+        api.patch(name, &patch_params(), &patch).await?;
+
+        let identity = JobIdentity {
+            name: assignment.job_name(),
+            label: (REUSABLE_LABEL, assignment.uid.clone()),
+            secret: secret.owner_ref(&()).unwrap_or_default(),
+        };
+        self.create_job(&launch.job(&identity)?, secret).await?;
+        Ok(assignment)
+    }
+
+    fn assignment(&self, secret: &Secret) -> Assignment {
+        let uid = secret.uid().unwrap_or_default();
+        Assignment {
+            secret: secret.name_any(),
+            password: (self.sign)(format!("reusable Job {uid}").as_bytes()),
+            uid,
+        }
+    }
+
+    /// The Secret of the assigned Job, unless the Job has ended.
+    pub(super) async fn read_reusable_job(
+        &self,
+        namespace: &str,
+        assignment: &Assignment,
+    ) -> kube::Result<Option<Secret>> {
+        // The cache may not know yet of a Secret that another replica has created.
+        for client in [&self.cached_client, &self.client] {
+            let secret = read(client, namespace, &assignment.secret).await?;
+            if let Some(secret) =
+                secret.filter(|secret| secret.metadata.uid.as_ref() == Some(&assignment.uid))
+            {
+                return Ok(is_reusable(&secret).then_some(secret));
+            }
+        }
+        Ok(None)
+    }
+
+    pub(super) fn isolate(&self, run: &RunInfo) {
+        if let Some(reuse) = &self.reuse {
+            reuse.isolated.lock().insert(run.workspace.uid.clone());
+        }
+    }
+
+    pub(in crate::executor) fn end_isolation(&self, workspace_uid: &str) {
+        if let Some(reuse) = &self.reuse {
+            reuse.isolated.lock().remove(workspace_uid);
+        }
+    }
+
+    /// Deletes a closed Job after its last run. `removed` is the Secret of a run, which has just been deleted.
+    pub(super) async fn release_reusable_job(&self, removed: &Secret) -> kube::Result<()> {
+        let Some(assignment) = job::decode(removed, key::ASSIGNMENT) else {
+            return Ok(());
+        };
+        let namespace = removed.namespace().unwrap_or_default();
+        match self.read_reusable_job(&namespace, &assignment).await? {
+            Some(secret) if !is_open(&secret) => self.delete_unless_assigned(&secret).await,
+            _ => Ok(()),
+        }
+    }
+
+    /// Deletes the reusable Jobs in `api` that have no run and no process, for example because their node has failed.
+    pub async fn sweep_reusable_jobs(&self, api: &Api<Secret>) -> kube::Result<()> {
+        for secret in list(api).await? {
+            let name = self.assignment(&secret).job_name();
+            let (pods, _) = self.read_pods(&name, &secret).await?;
+            let has_started = job::entry(&secret, key::REPORT).is_some();
+
+            let is_running = progress::may_be_running(&secret, &pods, ashlar_clock::now());
+            if !is_running && (has_started || progress::age(&secret) > UNUSED_AFTER) {
+                self.delete_unless_assigned(&secret).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn delete_unless_assigned(&self, secret: &Secret) -> kube::Result<()> {
+        let params = ListParams::default()
+            .labels(&format!("{REUSABLE_LABEL}={}", secret.uid().unwrap_or_default()))
+            .fields(&format!("type={}", job::SECRET_TYPE));
+        let (api, _) = self.locate(secret);
+        if api.list_metadata(&params).await?.items.is_empty() {
+            self.delete(secret).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Closes the reusable Jobs of a namespace, so that they free their quota. The Jobs named in `spared` stay open.
+pub(super) async fn close_all(
+    client: &Client,
+    namespace: &str,
+    spared: &BTreeSet<String>,
+) -> kube::Result<()> {
+    let api = Api::<Secret>::namespaced(client.clone(), namespace);
+    for secret in list(&api).await?.into_iter().filter(is_open) {
+        let assignment = job::decode::<Assignment>(&secret, key::ASSIGNMENT);
+        if assignment.is_some_and(|assignment| !spared.contains(&assignment.job_name())) {
+            let patch = Patch::Merge(job::patch(&secret, key::CLOSED, &true));
+            api.patch(&secret.name_any(), &patch_params(), &patch).await?;
+        }
+    }
+    Ok(())
+}
+
+async fn list(api: &Api<Secret>) -> kube::Result<Vec<Secret>> {
+    let params = ListParams::default().fields(&format!("type={REUSABLE_SECRET_TYPE}"));
+    Ok(api.list(&params).await?.items)
+}
+
+async fn read(client: &Client, namespace: &str, name: &str) -> kube::Result<Option<Secret>> {
+    Api::namespaced(client.clone(), namespace).get_opt(name).await
+}
+
+fn is_reusable(secret: &Secret) -> bool {
+    secret.type_.as_deref() == Some(REUSABLE_SECRET_TYPE)
+}
+
+fn is_open(secret: &Secret) -> bool {
+    is_reusable(secret)
+        && secret.metadata.deletion_timestamp.is_none()
+        && job::entry(secret, key::CLOSED).is_none()
+}

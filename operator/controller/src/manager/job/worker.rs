@@ -1,0 +1,182 @@
+//! Executes a run in a Job, with the operator's own executor.
+
+use std::{
+    future::pending,
+    path::{Path, PathBuf},
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
+
+use ashlar_api::ServiceAccountToken;
+use ashlar_controller_model::{
+    kubernetes::kubeconfig::{cluster_entry, kubeconfig},
+    run::{
+        job::{JobReport, JobStop, token_file, variable},
+        request::RunRequest,
+    },
+};
+use ashlar_controller_runs::{
+    executor::{
+        Executor,
+        in_process::{ConcurrencyLimits, InProcessExecutor},
+    },
+    run::{
+        context::{
+            env::{JobResources, SharedResources},
+            storage_limit::StorageLimit,
+        },
+        inputs::credentials::CredentialStore,
+        queue::FairQueue,
+    },
+};
+use ashlar_controller_telemetry::otlp::TraceSpan;
+use ashlar_provisioner::LocalExecPolicy;
+use ashlar_store::kube::{Presence, WorkspaceKeys, request_client};
+use kube::{Client, ResourceExt};
+use serde_json::json;
+use tokio::sync::{Notify, mpsc::Sender, watch};
+
+use super::{
+    mailbox::{Mailbox, load_config, required},
+    provider_cache::ProviderCache,
+};
+use crate::manager::{
+    args::OperatorArgs,
+    settings::{LocalSettings, WorkRoot},
+};
+
+/// What the runs of a Job share.
+pub(super) struct Worker {
+    pub(super) args: OperatorArgs,
+    pub(super) resources: Arc<SharedResources>,
+    provider_cache: ProviderCache,
+    spans: Option<Sender<TraceSpan>>,
+    /// Becomes true when the Pod is terminated.
+    pub(super) shutdown: watch::Receiver<bool>,
+}
+
+impl Worker {
+    /// `own` is the Secret that owns the Job.
+    pub(super) async fn new(
+        args: OperatorArgs,
+        work: &WorkRoot,
+        own: &Mailbox,
+        spans: Option<Sender<TraceSpan>>,
+        shutdown: watch::Receiver<bool>,
+    ) -> anyhow::Result<Self> {
+        let tokens = PathBuf::from(required(variable::TOKENS)?);
+        let credentials = CredentialStore::new(work.credentials.clone(), &own.config, Some(tokens.clone()))
+            .with_owner(args.processes.bounds().user);
+        let presence = Presence::of_job(&own.secret.name_any());
+        // Unlike the operator, a Job has no cache of API objects, so the plain client takes the cached one's place.
+        let mut resources = LocalSettings::new(&args, work)?.into_resources(
+            own.client.clone(),
+            own.client.clone(),
+            presence,
+            credentials,
+        );
+        resources.account_client = account_client(own, &tokens).await?;
+
+        // In a Job, `local-exec` runs without the sandbox, because the Pod provides the isolation. Only an apply runs
+        // provisioners, and an apply never shares its Pod.
+        if args.allow_local_exec {
+            resources.runner.provisioners.programs = LocalExecPolicy::Allowed;
+        }
+
+        Ok(Self {
+            provider_cache: ProviderCache::connect(&resources.runner, &args.providers, &own.secret),
+            resources: Arc::new(resources),
+            args,
+            spans,
+            shutdown,
+        })
+    }
+
+    /// Claims a run, executes it and reports its result. If the run is still in `queue` after `max_wait`, it is
+    /// declined instead. Returns why the Job has stopped the run, if it has.
+    pub(super) async fn execute(
+        &self,
+        mailbox: &Mailbox,
+        request: RunRequest,
+        keys: WorkspaceKeys,
+        queue: Arc<FairQueue>,
+        max_wait: Option<Duration>,
+    ) -> anyhow::Result<Option<JobStop>> {
+        let run = request.info.clone();
+        let job = JobResources {
+            client: mailbox.client.clone(),
+            presence: Presence::of_job(&run.job_name()),
+            runner: self
+                .provider_cache
+                .for_run(&self.resources.runner, &mailbox.secret),
+            storage: self.storage_limit(),
+        };
+        let changed = Arc::new(Notify::new());
+        let notify = changed.clone();
+        let limits = ConcurrencyLimits::uniform(queue);
+        let executor =
+            InProcessExecutor::new(self.resources.clone(), limits, self.spans.clone(), move |_| {
+                notify.notify_one()
+            })
+            .in_job(job);
+
+        mailbox.claim(&JobReport::default()).await?;
+        executor.start(request, keys).await?;
+
+        // These two futures never complete. After they have stopped the run, the mailbox must still report its result.
+        let stopped = OnceLock::new();
+        let stop_on_signal = async {
+            drop(self.shutdown.clone().wait_for(|requested| *requested).await);
+            stopped.get_or_init(|| JobStop::Terminated);
+            executor.drain(self.args.shutdown_period()).await;
+            pending().await
+        };
+        let decline_if_late = async {
+            if let Some(max_wait) = max_wait {
+                tokio::time::sleep(max_wait).await;
+                if executor.is_queued(&run) {
+                    stopped.get_or_init(|| JobStop::Declined);
+                    executor.cancel(&run).await?;
+                }
+            }
+            pending().await
+        };
+        let result = tokio::select! {
+            result = mailbox.report_until_finished(&executor, &run, &changed, &stopped) => result,
+            result = mailbox.follow_commands(&executor, &run) => result,
+            result = stop_on_signal => result,
+            result = decline_if_late => result,
+        };
+
+        executor.drain(None).await;
+        result.map(|()| stopped.get().copied())
+    }
+
+    /// `None` in a Job that an earlier release has created.
+    fn storage_limit(&self) -> Option<StorageLimit> {
+        let args = &self.args;
+        let directories = [&args.work_dir, &args.cache_dir]
+            .into_iter()
+            .chain(&args.sources.source_cache_dir);
+        Some(StorageLimit {
+            bytes: std::env::var(variable::STORAGE_LIMIT).ok()?.parse().ok()?,
+            directories: directories.cloned().collect(),
+        })
+    }
+}
+
+/// The client that acts as the Workspace's ServiceAccount. The Pod runs as that account, so it needs no impersonation.
+/// Returns `None` if the Pod has no token, because its Workspaces name no ServiceAccount.
+async fn account_client(own: &Mailbox, tokens: &Path) -> anyhow::Result<Option<Client>> {
+    let token = tokens.join(token_file(&ServiceAccountToken::default()));
+    if !token.exists() {
+        return Ok(None);
+    }
+
+    let text = kubeconfig(
+        &cluster_entry(&own.config),
+        own.client.default_namespace(),
+        &json!({"tokenFile": token}),
+    );
+    Ok(Some(request_client(load_config(&text).await?)?))
+}
