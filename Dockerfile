@@ -3,6 +3,8 @@
 #   docker build .                  no shell
 #   docker build --target shell .   adds bash and BusyBox, for local-exec and the external provider
 #
+# `--build-arg PROVIDERS='hashicorp/aws@6.0.0 hashicorp/random'` adds those providers to either image, in /providers.
+#
 # `cargo xtask e2e node` builds both from this file, with local files in place of the stages `build` and `system`.
 
 FROM docker.io/library/rust:1.95-slim-bookworm AS build
@@ -54,7 +56,16 @@ COPY --from=build /LICENSE /THIRD-PARTY-NOTICES /licenses/
 COPY --from=build /ashlar /ashlar
 ENTRYPOINT ["/ashlar"]
 
-FROM runtime AS shell
+# This stage also has the downloaded archives, so only the result is copied from it.
+FROM runtime AS providers
+ARG PROVIDERS
+ARG ASHLAR_PUBLIC_REGISTRY=terraform
+RUN ["/ashlar", "providers", "unpack", "/providers"]
+
+FROM runtime AS base
+COPY --from=providers /providers /providers
+
+FROM base AS shell
 COPY --from=system /usr/lib/*-linux-gnu/libtinfo.so.6 /lib/
 COPY --from=system /usr/bin/bash /usr/bin/busybox /bin/
 COPY --from=system /usr/share/doc/bash/copyright /licenses/debian/bash
@@ -63,5 +74,5 @@ COPY --from=system /usr/share/doc/libtinfo6/copyright /licenses/debian/libtinfo6
 RUN ["/bin/busybox", "sh", "-c", "/bin/busybox --install -s /bin && ln -s ../bin /usr/bin"]
 USER 65532:65532
 
-FROM runtime AS operator
+FROM base AS operator
 USER 65532:65532

@@ -113,3 +113,37 @@ fn a_job_that_runs_out_of_memory_is_reported_and_loses_nothing() -> Result<()> {
     );
     workspace.apply(&next)
 }
+
+#[test]
+#[ignore = "measures the kubelet's checks of ephemeral storage, which take a minute for each of two Pods"]
+fn long_an_eviction_fails_only_the_workspace_that_caused_it() -> Result<()> {
+    let limits =
+        "jobs.resources.requests.ephemeral-storage=100Mi,jobs.resources.limits.ephemeral-storage=200Mi";
+    let _installation = Installation::new(&["image.tag=shell,jobs.mode=required,jobs.reuse=true", limits])?;
+    let create = |name, script: &str| {
+        let module = format!(
+            "resource \"terraform_data\" \"it\" {{}}\ndata \"external\" \"it\" {{ program = [\"sh\", \"-c\", {script:?}] }}"
+        );
+        Workspace::create(
+            name,
+            &json!({"source": {"inline": {"files": {"main.tf": module}}}, "retryInterval": "1h"}),
+        )
+    };
+    let bystander = create(
+        "bystander",
+        "while test -d ../culprit || test $((i += 1)) -lt 20; do sleep 1; done; echo {}",
+    )?;
+    let culprit = create("culprit", "head -c 300000000 /dev/urandom > large; sleep 600")?;
+
+    let failed = wait_for("the failure", || {
+        let object = culprit.get()?;
+        Ok(object["status"]["lastFailure"].is_object().then_some(object))
+    })?;
+    let text = message(&failed, "Ready");
+    ensure!(
+        text.contains("Job culprit-plan-") && text.contains("ephemeral local storage"),
+        "{failed:#}"
+    );
+    ensure!(failed["status"]["failures"] == 1, "{failed:#}");
+    bystander.pending_plan().map(drop)
+}

@@ -86,7 +86,7 @@ impl CachedDigest {
         })
     }
 
-    /// Accepts `digest` as the SHA-256 of `file` without reading it. The caller must verify the content in another way.
+    /// Accepts `digest` as that of `file` without reading it. The caller must verify the content in another way.
     ///
     /// Such a digest is never stored on disk. The file may not be synced, so its content could be lost in a crash.
     pub(crate) fn assume(file: &File, digest: String) -> io::Result<Self> {
@@ -133,16 +133,29 @@ impl Digests {
         })
     }
 
+    /// Returns the BLAKE3 digest of the file that was opened at `path`.
+    pub(crate) fn blake3_of(&self, file: &File, path: &Path) -> io::Result<String> {
+        let compute = || CachedDigest::compute_with(file, hash::file_blake3);
+        self.entry(&path.canonicalize()?)
+            .blake3
+            .get_or_load(file, compute)
+    }
+
+    /// Accepts both digests of the file that was opened at `path` without reading it, for as long as it is unchanged.
+    pub(crate) fn assume(&self, file: &File, path: &Path, sha256: &str, blake3: &str) -> io::Result<()> {
+        let entry = self.entry(&path.canonicalize()?);
+        for (slot, digest) in [(&entry.sha256, sha256), (&entry.blake3, blake3)] {
+            *slot.0.lock() = Some(CachedDigest::assume(file, digest.to_owned())?);
+        }
+        Ok(())
+    }
+
     /// Returns the SHA-256 and the BLAKE3 digest of the file that was opened at `path`. Fails if the file changes in
     /// the meantime, so both digests describe the same content.
     pub(crate) fn sha256_and_blake3(&self, file: &File, path: &Path) -> io::Result<(String, String)> {
         let before = fingerprint(&file.metadata()?);
         let sha256 = self.sha256_of(file, path)?;
-        let compute = || CachedDigest::compute_with(file, hash::file_blake3);
-        let blake3 = self
-            .entry(&path.canonicalize()?)
-            .blake3
-            .get_or_load(file, compute)?;
+        let blake3 = self.blake3_of(file, path)?;
 
         if fingerprint(&file.metadata()?) != before {
             return Err(io::Error::other("the file changed while it was read"));

@@ -118,7 +118,7 @@ impl PackageManifest {
             let file = File::open(path)?;
             // This records the metadata before the file is read, so that a concurrent write invalidates the digest.
             let digest = CachedDigest::assume(&file, expected.sha256.clone())?;
-            if hash::file_blake3(&file)? != expected.blake3 {
+            if digests.blake3_of(&file, path)? != expected.blake3 {
                 return Err(io::ErrorKind::InvalidData.into());
             }
             digests.insert(path, &digest);

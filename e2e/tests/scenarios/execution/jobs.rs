@@ -36,7 +36,27 @@ fn start_apply(prefix: &str) -> Result<(Namespace, Operator)> {
     Ok((namespace, operator))
 }
 
-fn wait_cleaned_up(namespace: &Namespace) -> Result<()> {
+/// Creates a Workspace that manages one pot of the same name.
+pub(super) fn create_pot(namespace: &Namespace, name: &str, spec: Value) -> Result<()> {
+    let module = format!(r#"resource "kiln_pot" "it" {{ name = "{name}" }}"#);
+    let manifest: Value = serde_json::from_str(&kiln::workspace(namespace, &module, spec))?;
+    namespace.apply_workspace(name, &manifest["spec"])
+}
+
+/// The names of the Jobs that have had a Pod, including the deleted ones.
+pub(super) fn started_jobs(namespace: &Namespace) -> Result<Vec<String>> {
+    let path = format!(
+        "/api/v1/namespaces/{}/events?fieldSelector=reason%3DSuccessfulCreate",
+        namespace.name
+    );
+    let events = namespace.api().get(&path)?;
+    let items = events["items"].as_array().into_iter().flatten();
+    Ok(items
+        .filter_map(|event| Some(event["involvedObject"]["name"].as_str()?.to_owned()))
+        .collect())
+}
+
+pub(super) fn wait_cleaned_up(namespace: &Namespace) -> Result<()> {
     eventually("the Job and its Secrets are deleted", || {
         let is_for_job = |secret: &Value| secret["metadata"]["name"].to_string().contains("job");
         Ok(namespace.list("jobs")?.is_empty() && !namespace.list("secrets")?.iter().any(is_for_job))
@@ -156,7 +176,7 @@ fn a_job_whose_pod_is_terminated_is_reported_as_stopping() -> Result<()> {
 }
 
 #[test]
-fn a_job_reports_a_full_quota_and_fits_a_limit_range() -> Result<()> {
+fn a_job_fits_a_limit_range() -> Result<()> {
     let namespace = Namespace::with_values(&Bench::open()?, "quota", &["jobs.mode=required".to_owned()])?;
     // With two LimitRanges, it is undefined which default applies.
     namespace.kubectl(&["delete", "limitranges", "--all"])?;
@@ -164,21 +184,8 @@ fn a_job_reports_a_full_quota_and_fits_a_limit_range() -> Result<()> {
     let limits = json!([{"type": "Container", "default": defaults, "max": {"ephemeral-storage": "500Mi"}}]);
     let range = json!({"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "small"}, "spec": {"limits": limits}});
     namespace.apply(&range.to_string())?;
-    namespace.kubectl(&["create", "quota", "no-pods", "--hard=pods=0"])?;
-    namespace.kubectl(&[
-        "wait",
-        "quota/no-pods",
-        "--for=jsonpath={.status.used.pods}=0",
-        "--timeout=2m",
-    ])?;
     let _operator = Operator::start(&namespace, &[])?;
     namespace.apply(&kiln::workspace(&namespace, "", json!({})))?;
-    namespace.wait(NAME, "the quota is named before the Job fails", |workspace| {
-        let message = message(workspace, "Ready");
-        (message.contains("cannot create its Pod yet") && message.contains("exceeded quota: no-pods"))
-            .then_some(())
-    })?;
-    namespace.kubectl(&["delete", "quota", "no-pods"])?;
     namespace.wait_reason(NAME, "NoChanges").map(drop)
 }
 

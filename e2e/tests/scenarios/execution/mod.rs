@@ -4,6 +4,8 @@ mod continuation;
 mod crash;
 mod failure;
 mod hangs;
+mod job_limits;
+mod job_reuse;
 mod jobs;
 mod kept_files;
 mod quotas;

@@ -32,7 +32,9 @@ pub(crate) use self::{
     },
     normalize::{Arguments, normalize_flags, not_unicode},
     preview::PreviewArgs,
-    providers::{ProvidersArgs, ProvidersCommand, ProvidersLockArgs, ProvidersMirrorArgs},
+    providers::{
+        ProvidersArgs, ProvidersCommand, ProvidersLockArgs, ProvidersMirrorArgs, ProvidersUnpackArgs,
+    },
     run::{ApplyArgs, ImportArgs, PlanArgs, PlanOptions, RefreshArgs},
     shared::{BackendArgs, DownloadArgs, LanguageArgs, RootArgs, RunArgs, TargetArgs, VariableArgs},
     sidecar::SidecarArgs,

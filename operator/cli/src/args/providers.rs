@@ -37,6 +37,19 @@ pub(crate) enum ProvidersCommand {
     ///
     /// Use the directory with --mirror or filesystem_mirror, or serve it over HTTPS as a network_mirror.
     Mirror(ProvidersMirrorArgs),
+    /// Download providers into an unpacked mirror, and record their hashes. The Dockerfile runs this command.
+    #[command(hide = true)]
+    Unpack(ProvidersUnpackArgs),
+}
+
+/// `ashlar providers unpack`
+#[derive(Args)]
+pub(crate) struct ProvidersUnpackArgs {
+    /// Providers, separated by spaces or commas, such as `hashicorp/aws@6.0.0 hashicorp/random`.
+    #[arg(long, env = "PROVIDERS", default_value = "")]
+    pub(crate) providers: String,
+    /// Directory of the mirror.
+    pub(crate) target: PathBuf,
 }
 
 /// `ashlar providers mirror`

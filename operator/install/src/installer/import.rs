@@ -25,6 +25,7 @@ use crate::{
     cache::unpack::UnpackError,
     error::{InstallError, Result},
     method::{Location, Method},
+    mirror::record::Record,
     platform::Platform,
     remote::metadata::VersionList,
     upstream::{CacheMiss, PackageManifest, PackageQuery, ProviderQuery, UpstreamCache},
@@ -200,6 +201,7 @@ impl Installer {
         dir: PathBuf,
     ) -> Result<Option<Installed>, CacheMiss> {
         let request = check_manifest(request, &manifest)?;
+        Record::load(&dir, &self.inner.digests);
         let is_identical = manifest.describes(&dir, &self.inner.digests);
         Ok(is_identical.then(|| request.installed(dir, manifest.hashes, manifest.trusted_hashes, None)))
     }

@@ -11,6 +11,7 @@
 //! | `fetch`, `turns` | Downloads and verifies a package; divides the concurrent downloads between tenants |
 //! | `public` | Redirects providers on the default host to OpenTofu's registry |
 //! | `plugin_cache` | Shares packages with Terraform through `plugin_cache_dir` |
+//! | `unpack` | Copies a package to the mirror of a container image |
 //! | `import`, `export` | The client and the server of an upstream cache, through which a Job uses the operator's packages |
 //!
 //! Behavior reference: Terraform `internal/providercache/installer.go` and `internal/getproviders/multi_source.go`.
@@ -22,6 +23,7 @@ mod plugin_cache;
 mod public;
 mod request;
 mod turns;
+mod unpack;
 mod versions;
 
 use std::{

@@ -5,6 +5,7 @@
 //!
 //! The first mirror that has a version supplies it. Within a mirror, the unpacked layout takes precedence.
 
+pub(crate) mod record;
 pub(crate) mod write;
 
 use std::{
@@ -16,6 +17,7 @@ use std::{
 
 use ashlar_addr::{Constraints, Provider, Version};
 
+use self::record::Record;
 use crate::{
     cache::{Cache, InUse, unpack::UnpackError},
     digests::Digests,
@@ -142,7 +144,8 @@ impl Mirrors {
         find_binary(&self.open(package, &Digests::default())?.dir, &provider.name)
     }
 
-    /// Unpacks a package if necessary. Returns its files with their `h1:` hash and, for an archive, its `zh:` hash.
+    /// Unpacks a package if necessary. Returns its files with their `h1:` hash, and with the `zh:` hash of the
+    /// archive if that is known.
     pub(crate) fn open(&self, package: &Package, digests: &Digests) -> Result<PackageFiles, MirrorError> {
         let mut hashes = Hashes::new();
         let (dir, in_use) = match &package.layout {
@@ -161,7 +164,10 @@ impl Mirrors {
         };
 
         let unreadable = |error| MirrorError::Read(dir.clone(), error);
-        hashes.insert(hash::dir_h1(&dir, |path| digests.sha256(path)).map_err(unreadable)?);
+        let record = package.unpacked_dir().and_then(|dir| Record::load(dir, digests));
+        let h1 = hash::dir_h1(&dir, |path| digests.sha256(path)).map_err(unreadable)?;
+        hashes.extend(record.into_iter().flat_map(|record| record.hashes_of(&h1)));
+        hashes.insert(h1);
         Ok(PackageFiles { dir, hashes, in_use })
     }
 }

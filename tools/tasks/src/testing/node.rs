@@ -72,7 +72,8 @@ pub(crate) struct Args {
     /// Set by the task when it starts itself in the new namespaces.
     #[arg(long, hide = true)]
     isolated: bool,
-    /// The command. It receives KUBECONFIG, ASHLAR_BIN, ASHLAR_NODE_ADDRESS, ASHLAR_NODE_REGISTRY and tool paths such as ASHLAR_HELM.
+    /// The command. It receives KUBECONFIG, ASHLAR_BIN, ASHLAR_NODE_ADDRESS, ASHLAR_NODE_REGISTRY, the script
+    /// ASHLAR_NODE_BUILD, which builds further images, and tool paths such as ASHLAR_HELM.
     #[arg(last = true, required = true)]
     command: Vec<OsString>,
 }
@@ -154,12 +155,12 @@ fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
     cgroup::create()?;
     let mut registry = start_registry(args, tools)?;
     kubelet::start_containerd()?;
+    registry.wait_until(|| Path::new(REGISTRY).join("ca.crt").exists())?;
     images::load(&args.ashlar)?;
     if args.scanners {
         images::load_scanners(tools)?;
     }
     let cluster = lifecycle::NodeCluster::start(tools)?;
-    registry.wait_until(|| Path::new(REGISTRY).join("ca.crt").exists())?;
 
     let (program, arguments) = args.command.split_first().context("no command was given")?;
     let mut command = Command::new(program);
@@ -169,9 +170,7 @@ fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
         .args(arguments)
         .env("KUBECONFIG", cluster.kubeconfig())
         .env("ASHLAR_BIN", &args.ashlar)
-        .env("ASHLAR_NODE_ADDRESS", ADDRESS)
-        .env("ASHLAR_NODE_REGISTRY", REGISTRY)
-        .env("TMPDIR", isolation::TEMPORARY)
+        .envs(images::variables())
         .env("ASHLAR_NODE_RESET", lifecycle::RESET_FILE)
         .spawn()
         .with_context(|| format!("cannot start {}", program.display()))?;

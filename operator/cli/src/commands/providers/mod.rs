@@ -4,6 +4,7 @@
 
 mod lock;
 mod mirror;
+mod unpack;
 
 use std::{collections::BTreeSet, path::Path};
 
@@ -61,6 +62,7 @@ pub(crate) async fn run(args: &ProvidersArgs, printer: &Printer) -> anyhow::Resu
     match &args.command {
         Some(ProvidersCommand::Lock(args)) => return lock::run(args, printer).await,
         Some(ProvidersCommand::Mirror(args)) => return mirror::run(args, printer).await,
+        Some(ProvidersCommand::Unpack(args)) => return unpack::run(args, printer).await,
         None => {}
     }
 

@@ -4,7 +4,7 @@
 //! files for `system`. The other stages run as written.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::Result;
@@ -17,6 +17,7 @@ use crate::release::notices;
 /// The image of the Pod sandbox.
 pub(super) const PAUSE: &str = "localhost/pause:local";
 const CONTEXT: &str = "/var/lib/image-context";
+const BUILD_SCRIPT: &str = "tools/tasks/src/testing/node/build-image.sh";
 const PASSWD: &str = "operator/image/passwd";
 const PAUSE_DOCKERFILE: &str =
     "FROM scratch\nCOPY pause /pause\nUSER 65535\nENTRYPOINT [\"/pause\", \"-P\"]\n";
@@ -44,7 +45,9 @@ pub(super) fn load(ashlar: &Path) -> Result<()> {
     let dockerfile = layout::root().join("Dockerfile");
     build(PAUSE, &context.join("Dockerfile"), &[])?;
     build("localhost/ashlar:default", &dockerfile, &[])?;
-    build("localhost/ashlar:shell", &dockerfile, &["--target", "shell"])
+    // An installation uses this provider only if it names the image's mirror.
+    let options = ["--target", "shell", "--build-arg=PROVIDERS=hashicorp/random"];
+    build("localhost/ashlar:shell", &dockerfile, &options)
 }
 
 /// Builds the images of conftest and Checkov. Call it after `load`, which creates the context.
@@ -70,35 +73,29 @@ pub(super) fn load_scanners(tools: &Tools) -> Result<()> {
     Ok(())
 }
 
+/// The variables with which a command can build further images. `ASHLAR_NODE_BUILD` is the script that does so.
+pub(super) fn variables() -> [(&'static str, PathBuf); 5] {
+    [
+        ("ASHLAR_NODE_BUILD", layout::root().join(BUILD_SCRIPT)),
+        ("ASHLAR_NODE_ADDRESS", super::ADDRESS.into()),
+        ("ASHLAR_NODE_REGISTRY", super::REGISTRY.into()),
+        ("ASHLAR_NODE_CONTAINERD", super::kubelet::SOCKET.into()),
+        ("TMPDIR", TEMPORARY.into()),
+    ]
+}
+
 fn build(image: &str, dockerfile: &Path, options: &[&str]) -> Result<()> {
-    let archive = format!("{TEMPORARY}/image.tar");
-    let mut buildah = Command::new("buildah");
-    buildah
-        .args([
-            "--storage-driver=vfs",
-            "build",
-            "--pull-never",
-            "--isolation=chroot",
-        ])
-        .args([
-            "--build-context=system=/",
-            &format!("--build-context=build={CONTEXT}"),
-        ])
-        .args([
-            "--format=docker",
-            &format!("--tag=docker-archive:{archive}:{image}"),
-        ])
+    let mut script = Command::new(layout::root().join(BUILD_SCRIPT));
+    script
+        .arg(image)
         .args(options)
         .arg("--file")
         .arg(dockerfile)
-        .arg(CONTEXT)
-        .env("TMPDIR", TEMPORARY);
+        .envs(variables());
     process::logged(
         image,
-        &mut buildah,
+        &mut script,
         Path::new("/var/log/buildah.log"),
         process::TIMEOUT,
-    )?;
-    process::output(super::kubelet::ctr().args(["images", "import", &archive]))?;
-    Ok(fs::remove_file(archive)?)
+    )
 }

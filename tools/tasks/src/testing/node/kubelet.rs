@@ -13,10 +13,10 @@ use super::daemon::Daemon;
 use super::images::PAUSE;
 use super::{ADDRESS, cgroup, isolation};
 
-const SOCKET: &str = "/run/ashlar-containerd.sock";
+pub(super) const SOCKET: &str = "/run/ashlar-containerd.sock";
 
 /// A client of the node's containerd.
-pub(super) fn ctr() -> Command {
+fn ctr() -> Command {
     let mut command = Command::new("ctr");
     command.args(["--address", SOCKET, "--namespace", "k8s.io"]);
     command
