@@ -4,30 +4,42 @@
 replicaCount: 2
 
 resources:
-  requests: {cpu: 100m, memory: 256Mi}
-  limits: {memory: 1Gi}
+  # The storage holds the caches of providers and sources.
+  requests: {cpu: 100m, memory: 256Mi, ephemeral-storage: 4Gi}
+  limits: {memory: 1Gi, ephemeral-storage: 13Gi}
 
 identity:
   # Each Workspace acts as a ServiceAccount of its namespace, and exchanges that account's token for cloud credentials.
   serviceAccounts: required
-  # `kubectl ashlar onboard` generates an account with this name.
-  allowedNames: [terraform]
+  # `kubectl ashlar onboard` generates the account `terraform`. Previews can use `planner`; see docs/pull-requests.md.
+  allowedNames: [terraform, planner]
 
 jobs:
-  # Each plan and apply gets its own Pod in the Workspace's namespace, and continues while the operator restarts.
+  # Plans and applies run in the Workspace's namespace, and continue while the operator restarts.
   # The operator can create Jobs as any ServiceAccount in the namespaces that it watches. See docs/jobs.md.
   mode: required
-  # Jobs copy providers from the operator, instead of downloading them for every run.
+  # A team's plans and drift checks share a Pod. Each apply gets a new one.
+  reuse: true
+  # Jobs copy the providers that the image lacks from the operator, instead of downloading them.
   providerCache: {enabled: true}
-  # Enough for a small stack with one `aws` provider. A Workspace can set its own in `spec.execution.resources`.
+  # Enough for a small stack with one `aws` provider, even if it must be copied. A Workspace can set its own in
+  # `spec.execution.resources`.
   resources:
-    requests: {cpu: 100m, memory: 768Mi}
-    limits: {memory: 2Gi}
+    requests: {cpu: 100m, memory: 768Mi, ephemeral-storage: 2Gi}
+    limits: {memory: 2Gi, ephemeral-storage: 6Gi}
+  extraEnv:
+    # A Job starts no provider on a node without Landlock. Keep this entry if you add others.
+    - {name: ASHLAR_REQUIRE_FENCE, value: "true"}
 
 # The API server rejects a new Workspace without `spec.state.encryption`. Each team supplies its own key.
 requireStateEncryption: true
 
+# The providers that you have built into the image.
+providerMirrors: [/providers]
+
 providers:
+  # Download the other providers and versions.
+  installation: [{direct: {}}]
   # A provider runs with the Workspace's credentials before anyone approves the plan. List the providers that you trust.
   allowed: [hashicorp/aws, hashicorp/random]
 

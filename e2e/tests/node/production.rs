@@ -22,11 +22,18 @@ const ADMINISTRATOR: &str = "";
 const ALICE: &str = "--as=alice --as-group=developers --as-group=sre";
 const BOB: &str = "--as=bob --as-group=developers --as-group=sre";
 
-/// The node has no DNS and does not route Services, so Jobs reach the provider cache at the Pod's address.
+/// The node has no DNS and does not route Services, so Jobs reach the provider cache at the Pod's address. It builds
+/// images with Buildah, and needs no registry for them.
 const PRELUDE: &str = r#"
 exec 2>&1 <<< yes
 IMAGE=localhost/ashlar
 kubectl() { command kubectl "$@" $IMPERSONATION; }
+docker() {
+  case $1 in
+  build) "$ASHLAR_NODE_BUILD" "$5" "$2" "$3" --file "$DOCKERFILE" ;;
+  push) ;;
+  esac
+}
 helm() {
   "$ASHLAR_HELM" "$@" --set "$REGISTRY_VALUES" \
     --set 'extraEnv[0].name=POD_IP,extraEnv[0].valueFrom.fieldRef.fieldPath=status.podIP' \
@@ -40,6 +47,7 @@ fn long_production_guide_works_as_printed() -> Result<()> {
     let mut guide = Guide::open()?;
     let moto = start_moto()?;
     define_monitoring_kinds()?;
+    guide.run(ADMINISTRATOR, "docker build")?;
     guide.run(ADMINISTRATOR, "helm install")?;
     guide.run(ADMINISTRATOR, "onboard")?;
     guide.run(ADMINISTRATOR, "create secret")?;
@@ -126,7 +134,7 @@ impl Guide {
         let guide = Self {
             // moto does not evaluate the trust policy.
             blocks: blocks.filter(|block| !block.starts_with("json\n")).collect(),
-            tag: "default",
+            tag: "production",
             home: tempfile::tempdir()?,
             installation: Installation::prepare()?,
         };
@@ -184,6 +192,7 @@ impl Guide {
                 "PATH",
                 format!("{}:{}", self.home.path().display(), variable("PATH")?),
             )
+            .env("DOCKERFILE", layout::root().join("Dockerfile"))
             .env("REGISTRY_VALUES", self.installation.registry_values())
             .envs([("TAG", self.tag), ("IMPERSONATION", user)])
             .output()?;

@@ -137,7 +137,7 @@ reasons! {
     Cancelled,
     /// A plan or apply ended together with its operator replica or its Job.
     RunLost,
-    /// The Job of a plan or apply could not be created or did not start.
+    /// The Job of a plan or apply could not be created, did not start, or has too little storage.
     JobFailed,
     /// An interrupted run started changes whose outcome is unknown.
     UncertainChanges,

@@ -42,8 +42,8 @@ pub struct Execution {
     pub priority_class_name: Option<String>,
 }
 
-/// `InProcess` executes plans and applies in the operator's Pod. `Job` creates a Job in the Workspace's namespace
-/// for each of them. The chart value `jobs.mode` determines which modes are available, and the default.
+/// `InProcess` executes plans and applies in the operator's Pod. `Job` executes them in Jobs in the Workspace's
+/// namespace. The chart value `jobs.mode` determines which modes are available, and the default.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum ExecutionMode {
     /// In the operator's Pod.

@@ -21,7 +21,8 @@ pub struct Watch {
 }
 
 impl Watch {
-    pub(super) fn start(api: Api) -> Self {
+    /// Starts to watch the Workspaces of all namespaces.
+    pub fn start(api: Api) -> Self {
         let cache = Arc::new(Mutex::new(Cache::new()));
         let shared = cache.clone();
         let thread = thread::spawn(move || {

@@ -2,13 +2,14 @@
 //!
 //! Terraform applies the module once, to moto. Each Workspace starts from a renamed copy of that state, and the
 //! stand-in answers its requests. `deployment` runs the operator in cgroups, `window` observes it, and `cost`, `rate`
-//! and `idle` are the three measurements.
+//! and `idle` measure it. `production` measures real Pods instead.
 
 mod containers;
 mod cost;
 mod deployment;
 mod idle;
 mod metrics;
+mod production;
 mod rate;
 mod stand_in;
 mod tally;
@@ -17,6 +18,7 @@ mod units;
 mod window;
 mod workload;
 
+use std::net::Ipv4Addr;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -43,7 +45,7 @@ pub(super) struct Options {
         "sizes", "replicas", "chain", "provider", "rest_seconds", "samples", "verbose",
     ])]
     pub(super) mode: Option<Mode>,
-    /// Number of Workspaces [default: 6 for cost, 250 for rate, 200 for idle].
+    /// Number of Workspaces [default: 6 for cost, 250 for rate, 200 for idle, 20 for production].
     #[arg(long, requires = "mode", value_parser = RangedU64ValueParser::<usize>::new().range(2..10_000))]
     workspaces: Option<usize>,
     /// Number of namespaces, each with its own credentials [default: 1 for cost, otherwise 10].
@@ -76,6 +78,12 @@ pub(super) struct Options {
     /// Additional chart value, which overrides the benchmark's own. Can be repeated.
     #[arg(long, requires = "mode", value_name = "NAME=VALUE")]
     set: Vec<String>,
+    /// The chart directory and the binary of an earlier release, with which production compares this one.
+    #[arg(long, requires = "mode", num_args = 2, value_names = ["CHART", "PROGRAM"])]
+    baseline: Vec<PathBuf>,
+    /// The installations that production measures [default: all].
+    #[arg(long, requires = "mode", value_enum, value_delimiter = ',')]
+    setups: Vec<production::Setup>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -86,6 +94,8 @@ pub(super) enum Mode {
     Rate,
     /// The memory of a replica with no work due.
     Idle,
+    /// Checks, edits and a full quota with the production values, on a real kubelet. Needs root.
+    Production,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -114,6 +124,7 @@ impl Settings {
             Mode::Cost => (6, 1, 30, 180, None),
             Mode::Rate => (250, 10, 30, 1200, Some(2 << 30)),
             Mode::Idle => (200, 10, 600, 60, None),
+            Mode::Production => (20, 1, 600, 0, None),
         };
         let workspaces = options.workspaces.unwrap_or(workspaces);
         let settings = Self {
@@ -134,7 +145,19 @@ impl Settings {
             mode == Mode::Cost || options.checks.is_empty(),
             "--checks applies only to --aws cost; use --executor"
         );
+        ensure!(
+            mode == Mode::Production || (options.baseline.is_empty() && options.setups.is_empty()),
+            "--baseline and --setups apply only to --aws production"
+        );
         match mode {
+            Mode::Production => ensure!(
+                options.namespaces.is_none()
+                    && options.interval.is_none()
+                    && options.duration.is_none()
+                    && options.memory.is_none()
+                    && options.executor.is_none(),
+                "--aws production takes only --workspaces, --latency, --set, --baseline and --setups"
+            ),
             Mode::Cost | Mode::Rate => ensure!(
                 settings.duration >= settings.interval * 2,
                 "--duration must be at least twice --interval, so that every Workspace is checked"
@@ -181,9 +204,16 @@ pub(super) fn run(mode: Mode, args: &Args) -> Result<()> {
     // Fails before the build if cgroups are unavailable.
     let containers = Containers::create(None)?;
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), args.profile)?;
+    let address = match mode {
+        Mode::Production => match production::node_address()? {
+            Some(address) => address,
+            None => return production::repeat_on_node(&ashlar, args.ashlar.is_some()),
+        },
+        _ => Ipv4Addr::LOCALHOST,
+    };
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Terraform, Group::Clouds])?;
     let machine = measure::machine()?;
-    let stand_in = StandIn::start(&tools, settings.latency)?;
+    let stand_in = StandIn::start(&tools, address, settings.latency)?;
     let workload = Workload {
         size: settings.workspaces,
         namespaces: settings.namespaces,
@@ -201,6 +231,10 @@ pub(super) fn run(mode: Mode, args: &Args) -> Result<()> {
         Mode::Cost => ("fleet-cost", cost::measure(&bench, &args.aws.checks)?),
         Mode::Rate => ("fleet-rate", rate::measure(&bench)?),
         Mode::Idle => ("fleet-idle", idle::measure(&bench)?),
+        Mode::Production => {
+            let section = format!("{machine}\n\n{}", production::measure(&bench, &args.aws)?);
+            return table::publish("production", &section, args.write);
+        }
     };
     let section = format!("{machine}\n{}\n\n{results}", bench.settings.describe());
     table::publish(name, &section, args.write)
@@ -247,5 +281,7 @@ mod tests {
         check("--aws cost --interval 10s", "at least 30s");
         check("--aws cost --duration 45s", "twice --interval");
         check("--aws idle --interval 1m", "half of --interval");
+        check("--aws cost --setups reuse", "only to --aws production");
+        check("--aws production --memory 1GiB", "takes only");
     }
 }

@@ -63,7 +63,7 @@ impl Workload {
                     _directory: directory,
                 }
             }
-            Provider::Aws => Cloud::Aws(StandIn::start(&tools, latency)?),
+            Provider::Aws => Cloud::Aws(StandIn::start(&tools, std::net::Ipv4Addr::LOCALHOST, latency)?),
         };
         Ok(Self {
             size: size.next_multiple_of(UNIT).max(minimum),

@@ -27,6 +27,8 @@ impl Production {
         let tools = tools::build(&[Group::TrialProviders])?;
         values.retain(|name, _| !OMITTED.contains(&name.as_str()));
         values["providers"]["allowed"] = json!([format!("hashicorp/{provider}")]);
+        // The mirror has every provider, so no registry is contacted.
+        values["providers"]["installation"] = json!([]);
         values.insert(
             "providerMirrors".to_owned(),
             json!([tools.path("ASHLAR_TRIAL_MIRROR")?]),

@@ -150,6 +150,11 @@ pub(super) fn measure(bench: &Bench, selected: &[Check]) -> Result<String> {
     Ok(table)
 }
 
+/// The CPU time of `terraform plan`.
+pub(super) fn baseline_cpu(bench: &Bench) -> Result<Duration> {
+    Ok(baseline(bench)?.cpu)
+}
+
 fn baseline(bench: &Bench) -> Result<Cost> {
     let requests = bench.stand_in.requests();
     let runs = (0..BASELINE_RUNS).map(|_| bench.terraform.plan(&bench.workload));

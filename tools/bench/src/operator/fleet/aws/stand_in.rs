@@ -1,11 +1,11 @@
-//! A fast stand-in for the AWS API on loopback, which replays moto's responses.
+//! A fast stand-in for the AWS API on this machine, which replays moto's responses.
 //!
 //! Only the original stack exists in moto, and its requests are forwarded. A copy's request is rewritten to name the
 //! original, and moto's first response to it is replayed to every copy under that copy's name. Copies can only read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufReader, Write as _};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
@@ -54,9 +54,9 @@ pub(super) struct Traffic {
 }
 
 impl StandIn {
-    pub(crate) fn start(tools: &Tools, latency: Duration) -> Result<Self> {
+    pub(crate) fn start(tools: &Tools, address: Ipv4Addr, latency: Duration) -> Result<Self> {
         let moto = Moto::start(tools)?;
-        let listener = TcpListener::bind("127.0.0.1:0")?;
+        let listener = TcpListener::bind((address, 0))?;
         let stand_in = Self {
             address: listener.local_addr()?,
             server: Arc::new(Server {

@@ -14,7 +14,7 @@ pub(super) const RESOURCES: usize = 20;
 pub(super) const RETENTION_DAYS: u32 = 30;
 const PREFIX: &str = "fleet";
 const DIGITS: usize = 4;
-const CREDENTIALS_SECRET: &str = "aws";
+pub(super) const CREDENTIALS_SECRET: &str = "aws";
 
 /// One instance of the module. Its name is part of the name of each of its resources.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,9 +68,10 @@ impl Workload {
         ]
     }
 
-    /// A request for any host other than loopback goes to the proxy, which is the stand-in and rejects it.
-    pub(super) fn environment(&self) -> [(&'static str, &str); 4] {
+    /// A request for any other host goes to the proxy, which is the stand-in and rejects it.
+    pub(super) fn environment(&self) -> [(&'static str, &str); 5] {
         [
+            ("NO_PROXY", self.endpoint.trim_start_matches("http://")),
             ("AWS_ENDPOINT_URL", &self.endpoint),
             ("AWS_EC2_METADATA_DISABLED", "true"),
             ("HTTP_PROXY", &self.endpoint),
