@@ -57,7 +57,8 @@ spec:
         - {name: ASHLAR_WORK_DIR, value: /work}
         - {name: ASHLAR_SHUTDOWN_GRACE, value: {{ int $values.terminationGracePeriodSeconds | quote }}}
         {{- range $jobs.extraEnv }}
-        - {{ toJson . }}
+        {{- /* `helm --set` turns `true` into a Boolean, but Kubernetes needs a string. */}}
+        - {{ ternary (merge (dict "value" (toString .value)) .) . (kindIs "bool" .value) | toJson }}
         {{- end }}
       volumeMounts:
         - {name: cache, mountPath: /cache}

@@ -1,7 +1,7 @@
 //! `cargo xtask stories`: plays sequences of ordinary events, and checks the promises in `docs/reference/guarantees.md`.
 //!
 //! The `driver` plays a story of any `family`: `single` for one Workspace, `fleet` for several, `review` for pull
-//! requests and notifications, and `mixed` for detours. It reads each `line` from a file or gets it from the `generator`.
+//! requests and notifications, `mixed` for detours, and `production` for the production values. It reads each `line` from a file or gets it from the `generator`.
 //! Each family has the same parts: its `event`s, their `weights`, a `stage` that performs them and records a `history`,
 //! and a `judge` that checks the history. `shrink` shortens a story that fails.
 
@@ -17,6 +17,7 @@ mod line;
 mod mixed;
 mod operator;
 mod outcome;
+mod production;
 mod refresh;
 mod report;
 mod review;
@@ -55,10 +56,10 @@ pub(crate) struct Args {
     /// Seed of the first random story. Each further story uses the next number.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Play only the stories of this family. By default, any five consecutive seeds cover all families.
+    /// Play only the stories of this family. By default, any ten consecutive seeds cover all families.
     #[arg(long)]
     family: Option<Family>,
-    /// Number of events in a random story, without the final repairs [default: 25, or 14 in a review or mixed story].
+    /// Number of events in a random story, without the final repairs [default: 25, or 14 in a review, mixed or production story].
     #[arg(long)]
     events: Option<usize>,
     /// Kinds of events to leave out of random stories, separated by commas.

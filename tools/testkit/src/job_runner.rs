@@ -56,7 +56,12 @@ impl JobRunner {
 
     /// Sends a signal to the process of every running Pod.
     pub fn signal(&self, signal: Signal) {
-        self.node.signal(signal);
+        self.node.signal("", signal);
+    }
+
+    /// Sends a signal to the Pods of reusable Jobs only, and returns their number.
+    pub fn signal_reusable(&self, signal: Signal) -> usize {
+        self.node.signal("ashlar-plans-", signal)
     }
 }
 

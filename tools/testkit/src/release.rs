@@ -217,3 +217,38 @@ impl Release {
         )
     }
 }
+
+/// The content of `values-production.yaml` in the form of Helm's `--set`, for an operator that runs as a local process.
+///
+/// It omits the replicas and the metrics, because the control plane has neither nodes nor the Prometheus Operator. It
+/// also omits the providers, which the caller must allow and supply from a mirror, so that no registry is contacted.
+pub fn production_values() -> Result<Vec<String>> {
+    const OMITTED: [&str; 4] = ["replicaCount", "metrics", "providers", "providerMirrors"];
+
+    let file = fs::read_to_string(layout::root().join("charts/ashlar/values-production.yaml"))?;
+    let values: serde_json::Map<String, Value> = serde_saphyr::from_str(&file)?;
+    let used = values
+        .iter()
+        .filter(|(name, _)| !OMITTED.contains(&name.as_str()));
+    Ok(used.flat_map(|(name, value)| assignments(name, value)).collect())
+}
+
+/// A value and its descendants in the form of Helm's `--set`.
+fn assignments(path: &str, value: &Value) -> Vec<String> {
+    match value {
+        Value::Object(fields) => {
+            let fields = fields.iter();
+            fields
+                .flat_map(|(name, value)| assignments(&format!("{path}.{name}"), value))
+                .collect()
+        }
+        Value::Array(items) => {
+            let items = items.iter().enumerate();
+            items
+                .flat_map(|(index, value)| assignments(&format!("{path}[{index}]"), value))
+                .collect()
+        }
+        Value::String(text) => vec![format!("{path}={text}")],
+        other => vec![format!("{path}={other}")],
+    }
+}

@@ -51,6 +51,7 @@ fn runs_queue_for(resource: &str, more: &str) -> Result<()> {
 }
 
 /// The applies start only if the idle Job of the plans gives way.
+// Guards: guarantee a-reused-job-fails-no-other-workspace
 #[test]
 fn runs_queue_for_a_quota_of_one_pod() -> Result<()> {
     runs_queue_for("pods", ",jobs.reuse=true")

@@ -54,6 +54,7 @@ fn assert_no_failure(namespace: &Namespace, name: &str) -> Result<()> {
     Ok(())
 }
 
+// Guards: guarantee a-reused-job-fails-no-other-workspace
 #[test]
 fn plans_and_checks_share_a_job_that_ends_when_it_is_idle() -> Result<()> {
     let (namespace, _operator) = start("reuse", ",warmProviders.shareForChecks=true")?;
@@ -116,6 +117,7 @@ fn an_edit_does_not_wait_for_plans_that_hang() -> Result<()> {
     wait_cleaned_up(&namespace)
 }
 
+// Guards: guarantee a-reused-job-fails-no-other-workspace
 #[test]
 fn the_runs_of_a_killed_job_repeat_in_their_own_pods() -> Result<()> {
     let (namespace, _operator) = start("reuse-kill", "")?;
@@ -161,6 +163,7 @@ data "external" "attempt" {
 }
 "#;
 
+// Guards: guarantee a-reused-job-fails-no-other-workspace
 #[test]
 fn a_provider_cannot_read_or_write_the_files_of_another_run_in_its_pod() -> Result<()> {
     let (namespace, _operator) = start("reuse-files", "")?;

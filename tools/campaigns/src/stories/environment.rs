@@ -8,9 +8,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::Result;
 use ashlar_testkit::cluster::{Cluster, Program};
-use ashlar_testkit::process;
 use ashlar_testkit::testbed::{Api, GitServer, Launcher, Scratch, Testbed, kiln};
 use ashlar_testkit::tools::Tools;
+use ashlar_testkit::{process, release};
 use serde_json::json;
 
 use super::family::Family;
@@ -47,6 +47,9 @@ pub(super) fn run(
     let worlds = scratch.path.join("worlds");
     let mut values = kiln::chart_values(tools, &worlds)?.to_vec();
     values.push("sources.permittedNetworks={127.0.0.1/32}".to_owned());
+    if family == Family::Production {
+        values.extend(release::production_values()?);
+    }
     values.extend(definition.chart_values.iter().copied().map(str::to_owned));
     values.extend_from_slice(more_values);
     let cluster = Cluster::up(&scratch.cluster(), tools)?;

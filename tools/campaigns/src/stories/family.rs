@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use super::driver::Story;
 use super::environment::Environment;
 use super::outcome::Outcome;
-use super::{fleet, mixed, review, single};
+use super::{fleet, mixed, production, review, single};
 
 /// Each family has its own events, weights, stage and judge.
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
@@ -19,6 +19,8 @@ pub(super) enum Family {
     Review,
     /// Pull requests, dependencies, windows and files together, replayed with detours.
     Mixed,
+    /// Three Workspaces under the production values: reused Jobs that are killed, quotas, and two-person approval.
+    Production,
 }
 
 /// The settings and entry points of a family, independent of its types.
@@ -42,14 +44,21 @@ pub(super) struct Definition {
 }
 
 impl Family {
-    pub(super) const ALL: [Self; 4] = [Self::Single, Self::Fleet, Self::Review, Self::Mixed];
+    pub(super) const ALL: [Self; 5] = [
+        Self::Single,
+        Self::Fleet,
+        Self::Review,
+        Self::Mixed,
+        Self::Production,
+    ];
 
-    /// The family of a random story, unless the user selects one. The period is odd, so each family gets odd and even seeds.
+    /// The family of a random story, unless the user selects one.
     pub(super) fn of_seed(seed: u64) -> Self {
         match seed % 5 {
             1 => Self::Single,
             2 => Self::Fleet,
             4 => Self::Review,
+            _ if seed % 10 == 8 => Self::Production,
             _ => Self::Mixed,
         }
     }
@@ -60,6 +69,7 @@ impl Family {
             Self::Fleet => fleet::DEFINITION,
             Self::Review => review::DEFINITION,
             Self::Mixed => mixed::DEFINITION,
+            Self::Production => production::DEFINITION,
         }
     }
 
@@ -118,7 +128,8 @@ mod tests {
     }
 
     #[test]
-    fn only_single_stories_have_users() {
+    fn only_single_and_production_stories_have_users() {
+        assert!(parse("production\napprove a --as bob").is_ok());
         assert!(parse("approve --as bob").is_ok());
         assert!(parse("fleet\napprove net --as bob").is_err());
         assert!(parse("review\napprove net --as bob").is_err());
@@ -133,7 +144,7 @@ mod tests {
 
     #[test]
     fn consecutive_seeds_cover_all_families() {
-        let families = Vec::from_iter((1003..1008).map(Family::of_seed));
+        let families = Vec::from_iter((1003..1013).map(Family::of_seed));
         assert!(Family::ALL.iter().all(|family| families.contains(family)));
     }
 

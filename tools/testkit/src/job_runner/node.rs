@@ -28,7 +28,8 @@ pub(super) struct Node {
     directory: TempDir,
     /// The name of the Node object, which is created for the first bound Pod.
     name: Mutex<Option<String>>,
-    processes: Mutex<Vec<Pid>>,
+    /// Each process with the name of its Pod.
+    processes: Mutex<Vec<(Pid, String)>>,
     deleted_pods: Mutex<BTreeSet<String>>,
     /// Set before the processes are killed, so that a Pod that is still being prepared does not start.
     is_stopped: AtomicBool,
@@ -100,11 +101,11 @@ impl Node {
         Ok(name)
     }
 
-    pub(super) fn spawn(&self, command: &mut Command) -> Result<Child> {
+    pub(super) fn spawn(&self, pod: &str, command: &mut Command) -> Result<Child> {
         let mut processes = lock(&self.processes);
         ensure!(!self.is_stopped(), "the Job runner has stopped");
         let child = command.spawn()?;
-        processes.push(Pid::from_child(&child));
+        processes.push((Pid::from_child(&child), pod.to_owned()));
         Ok(child)
     }
 
@@ -113,20 +114,23 @@ impl Node {
         let mut processes = lock(&self.processes);
         let status = child.try_wait()?;
         if status.is_some() {
-            processes.retain(|pid| *pid != Pid::from_child(child));
+            processes.retain(|(pid, _)| *pid != Pid::from_child(child));
         }
         Ok(status)
     }
 
-    pub(super) fn signal(&self, signal: Signal) {
-        for pid in lock(&self.processes).iter() {
-            let _ = kill_process(*pid, signal);
-        }
+    /// Sends a signal to the Pods whose name starts with `prefix`, and returns their number.
+    pub(super) fn signal(&self, prefix: &str, signal: Signal) -> usize {
+        let processes = lock(&self.processes);
+        let selected = processes.iter().filter(|(_, pod)| pod.starts_with(prefix));
+        selected
+            .filter(|(pid, _)| kill_process(*pid, signal).is_ok())
+            .count()
     }
 
     pub(super) fn stop(&self) {
         self.is_stopped.store(true, Ordering::SeqCst);
-        self.signal(Signal::KILL);
+        self.signal("", Signal::KILL);
     }
 
     pub(super) fn is_stopped(&self) -> bool {

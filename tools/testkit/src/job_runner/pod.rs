@@ -138,7 +138,7 @@ impl<'a> Pod<'a> {
             .stdin(Stdio::null())
             .stdout(output.try_clone()?)
             .stderr(output);
-        let code = self.wait(self.node.spawn(&mut command)?)?;
+        let code = self.wait(self.node.spawn(self.name, &mut command)?)?;
         let mut end = json!({"exitCode": code, "reason": if code == 0 { "Completed" } else { "Error" }});
         if code != 0 && container["terminationMessagePolicy"] == "FallbackToLogsOnError" {
             end["message"] = tail(&log, 400)?.into();

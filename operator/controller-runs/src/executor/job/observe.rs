@@ -25,6 +25,9 @@ use super::{
 const PROMPT_START: SignedDuration = SignedDuration::from_secs(5);
 /// How long a reusable Job that has started may leave a run untouched, for example because its node is unreachable.
 const CLAIM_TIMEOUT: SignedDuration = SignedDuration::from_secs(30);
+/// A reusable Job that fails to start within this time may just have been killed. Slower failures, such as a Pod that
+/// cannot be scheduled, would take as long again in another Pod, so they are reported at once.
+const QUICK_FAILURE: SignedDuration = SignedDuration::from_secs(60);
 
 impl JobExecutor {
     /// The run in a lane, if it belongs to the Workspace `uid`. Also answers the Job's query for shared outputs.
@@ -115,7 +118,7 @@ impl JobExecutor {
 
     /// Like [`Self::follow_job`], for a run that is assigned to a reusable Job. `secret` is the run's Secret.
     ///
-    /// If the Job is lost after its start, the run is restarted instead of failing, because another run may be the cause.
+    /// If the Job is lost, the run is restarted instead of failing, because another run may be the cause.
     async fn follow_reusable_job(
         &self,
         run: &mut Run,
@@ -136,7 +139,7 @@ impl JobExecutor {
             None if !is_ignored => Ok(None),
             // Quota has become free, and only a new Job tries to create its Pod at once.
             Some(RunError::Abandoned) => self.delete(&owner).await.map(|()| error),
-            _ if has_started(&owner) => {
+            _ if has_started(&owner) || progress::age(&owner) < QUICK_FAILURE => {
                 self.set_key(&owner, key::CLOSED).await?;
                 self.isolate(&run.info);
                 Ok(Some(RunError::Abandoned))

@@ -131,7 +131,7 @@ fn scenarios(size: Size) -> [Part; 2] {
     ]
 }
 
-fn written_stories() -> [Part; 3] {
+fn written_stories() -> [Part; 4] {
     let stories = |arguments: &str| Work::Campaign(format!("stories {arguments}"));
     [
         part(
@@ -148,6 +148,11 @@ fn written_stories() -> [Part; 3] {
             "written-argo-cd-stories",
             "The written stories with the imitation of Argo CD",
             stories("tests/stories/argo-cd"),
+        ),
+        part(
+            "written-production-stories",
+            "The written stories under the production values",
+            stories("tests/stories/production"),
         ),
     ]
 }

@@ -22,7 +22,7 @@ const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgr
 /// The scenarios that are repeated with Jobs.
 const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
 /// One written story for each area. `release-check` plays all of them.
-const STORY_SAMPLE: [&str; 16] = [
+const STORY_SAMPLE: [&str; 17] = [
     "approval-and-rotations",
     "destroy-action-and-interruption",
     "fleet-dependent-polls-first",
@@ -35,6 +35,7 @@ const STORY_SAMPLE: [&str; 16] = [
     // This story advances the operator's clock.
     "mixed/rejection-and-reopening",
     "mixed/split-password",
+    "production/killed-jobs",
     "rejection-and-another-commit",
     "replica-conflict-and-recovery",
     "review-approval-survives-merge",

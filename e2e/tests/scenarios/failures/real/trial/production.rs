@@ -1,19 +1,14 @@
 //! A team whose operator is installed with `values-production.yaml`, and set up as the production guide describes.
 
-use std::fs;
-
 use anyhow::Result;
 use ashlar_e2e::eventually;
 use ashlar_testkit::{
-    layout,
+    release,
     tools::{self, Group},
 };
 use serde_json::{Value, json};
 
 use crate::team::{APP, Team};
-
-/// The control plane has neither nodes nor the Prometheus Operator. The operator is one local process.
-const OMITTED: [&str; 2] = ["replicaCount", "metrics"];
 
 pub(super) struct Production {
     pub(super) team: Team,
@@ -22,19 +17,14 @@ pub(super) struct Production {
 impl Production {
     /// Only `provider` is allowed.
     pub(super) fn start(provider: &str) -> Result<Self> {
-        let file = fs::read_to_string(layout::root().join("charts/ashlar/values-production.yaml"))?;
-        let mut values: serde_json::Map<String, Value> = serde_saphyr::from_str(&file)?;
         let tools = tools::build(&[Group::TrialProviders])?;
-        values.retain(|name, _| !OMITTED.contains(&name.as_str()));
-        values["providers"]["allowed"] = json!([format!("hashicorp/{provider}")]);
-        // The mirror has every provider, so no registry is contacted.
-        values["providers"]["installation"] = json!([]);
-        values.insert(
-            "providerMirrors".to_owned(),
-            json!([tools.path("ASHLAR_TRIAL_MIRROR")?]),
-        );
+        let mut values = release::production_values()?;
+        values.push(format!("providers.allowed={{hashicorp/{provider}}}"));
+        values.push(format!(
+            "providerMirrors={{{}}}",
+            tools.path("ASHLAR_TRIAL_MIRROR")?.display()
+        ));
 
-        let values = Vec::from_iter(values.iter().flat_map(|(name, value)| assignments(name, value)));
         let team = Team::new(provider, &Vec::from_iter(values.iter().map(String::as_str)))?;
         let onboard = format!("onboard {} --secret state-keys", team.namespace.name);
         team.namespace.apply(&team.user("viewer").plugin(&onboard)?)?;
@@ -64,25 +54,5 @@ impl Production {
             Ok(stored.is_ok_and(|stored| stored.contains("ashlar.dev/author")))
         })?;
         author.kubectl("apply -f -", &manifest).map(drop)
-    }
-}
-
-/// A value and its descendants in the form of Helm's `--set`.
-fn assignments(path: &str, value: &Value) -> Vec<String> {
-    match value {
-        Value::Object(fields) => {
-            let fields = fields.iter();
-            fields
-                .flat_map(|(name, value)| assignments(&format!("{path}.{name}"), value))
-                .collect()
-        }
-        Value::Array(items) => {
-            let items = items.iter().enumerate();
-            items
-                .flat_map(|(index, value)| assignments(&format!("{path}[{index}]"), value))
-                .collect()
-        }
-        Value::String(text) => vec![format!("{path}={text}")],
-        other => vec![format!("{path}={other}")],
     }
 }
