@@ -150,7 +150,8 @@ const INTRUDER: &str = r#"
 resource "terraform_data" "it" {}
 data "external" "attempt" {
   program = ["/bin/sh", "-c", <<-SCRIPT
-    for file in ../victim/main.tf ../../../credentials/*/victim/key; do
+    namespace=$(basename "$(dirname "$(pwd)")")
+    for file in ../victim/main.tf "../../../credentials/$namespace/victim/key"; do
       test -s "$file" || { echo "$file is missing" >&2; exit 1; }
       if cat "$file" >/dev/null; then echo "read $file" >&2; exit 1; fi
       if (echo >>"$file"); then echo "wrote $file" >&2; exit 1; fi
