@@ -44,8 +44,9 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     // `last_failure` delays the next attempt. If the spec has changed since the failure, the edit may have fixed the
     // cause, so some failures are cleared and retried immediately.
     let reported_generation = match run {
-        Some(run) => run.info.generation,
-        None => status.observed_generation,
+        // The retry can start before the status without the failure has been written.
+        Some(run) if run.result().is_some() || generation != Some(run.info.generation) => run.info.generation,
+        _ => status.observed_generation,
     };
     if generation != Some(reported_generation) {
         backend::retry_after_edit(&mut status);
