@@ -658,7 +658,7 @@ spec:
                     pattern: ^[A-Za-z0-9][A-Za-z0-9._/:@-]*$
                     type: string
                   mode:
-                    description: "`InProcess` executes plans and applies in the operator's Pod. `Job` creates a Job in the Workspace's namespace for each of them. The chart value `jobs.mode` determines which modes are available, and the default."
+                    description: "`InProcess` executes plans and applies in the operator's Pod. `Job` executes them in Jobs in the Workspace's namespace. The chart value `jobs.mode` determines which modes are available, and the default."
                     enum:
                     - InProcess
                     - Job
@@ -1140,7 +1140,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   executionMode:
-                    description: "`InProcess` executes plans and applies in the operator's Pod. `Job` creates a Job in the Workspace's namespace for each of them. The chart value `jobs.mode` determines which modes are available, and the default."
+                    description: "`InProcess` executes plans and applies in the operator's Pod. `Job` executes them in Jobs in the Workspace's namespace. The chart value `jobs.mode` determines which modes are available, and the default."
                     enum:
                     - InProcess
                     - Job
