@@ -88,7 +88,7 @@ spec:
 - apiGroups: [""]
   resources: [limitranges]
   verbs: [list]
-# A run that waits for quota starts as soon as there is room.
+# A run that waits for quota starts as soon as there is capacity.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list, watch]

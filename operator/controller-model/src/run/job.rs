@@ -36,7 +36,7 @@ pub const MAX_REUSE: Duration = Duration::from_secs(30 * 60);
 
 /// The keys of the Secret.
 pub mod key {
-    /// The `RunInfo`, and a MAC of it that only the operator can compute.
+    /// The `RunInfo`, and a MAC of it that only the operator can compute. A reusable Job's Secret has a MAC of its name.
     pub const INFO: &str = "info";
     pub const MAC: &str = "mac";
     /// The location of the `RunRequest`.
@@ -102,8 +102,8 @@ pub struct Assignment {
     /// The name and UID of the Job's Secret.
     pub secret: String,
     pub uid: String,
-    /// Keeps a user who can create Secrets, but not read them, from assigning runs to the Job.
-    pub password: String,
+    /// Prevents a user who can create Secrets, but not read them, from assigning runs to the Job.
+    pub mac: String,
 }
 
 impl Assignment {

@@ -13,6 +13,8 @@ const POD_CREATION_TIMEOUT: SignedDuration = SignedDuration::from_secs(60);
 const NO_POD: &str = "it has no Pod. The Job was deleted, or its Pod was rejected; see the FailedCreate events in the namespace";
 /// The size limit of a reason and message that are quoted from Kubernetes.
 const MAX_QUOTE_BYTES: usize = 500;
+/// The same for a rejection. That of a quota lists each resource three times, and is parsed.
+const MAX_REJECTION_BYTES: usize = 2000;
 /// The reasons of a waiting container that count as a failure to start.
 const START_ERRORS: [&str; 5] = [
     "ImagePullBackOff",
@@ -40,13 +42,13 @@ impl PodCreation {
         };
         match (latest("SuccessfulCreate"), latest("FailedCreate")) {
             (Some(_), _) => Self::Succeeded,
-            (None, Some(event)) => Self::rejected(event.note.clone().unwrap_or_default()),
+            (None, Some(event)) => Self::rejected(event.note.as_deref().unwrap_or_default()),
             (None, None) => Self::Unknown,
         }
     }
 
-    pub(super) fn rejected(cause: String) -> Self {
-        Self::Rejected(quote(None, Some(cause)))
+    pub(super) fn rejected(cause: &str) -> Self {
+        Self::Rejected(bounded_line(cause, MAX_REJECTION_BYTES))
     }
 
     /// The problem of a Job of this age that has no Pod. Returns `None` while the Pod can still be created.
@@ -124,6 +126,9 @@ pub fn pending_for(status: &PodStatus, duration: SignedDuration) -> String {
 /// Formats a reason and a message from Kubernetes as one bounded line.
 pub fn quote(reason: Option<String>, message: Option<String>) -> String {
     let parts: Vec<_> = reason.into_iter().chain(message).collect();
-    let line = escape_line(parts.join(": ").trim());
-    truncate_to(line.trim_end_matches('.'), MAX_QUOTE_BYTES)
+    bounded_line(&parts.join(": "), MAX_QUOTE_BYTES)
+}
+
+fn bounded_line(text: &str, max_bytes: usize) -> String {
+    truncate_to(escape_line(text.trim()).trim_end_matches('.'), max_bytes)
 }

@@ -264,7 +264,7 @@ impl JobExecutor {
     }
 }
 
-/// What a ticket for the provider cache permits.
+/// The claims of a ticket for the provider cache.
 fn claims(launch: &Launch<'_>, secret: &Secret, duration: Duration) -> Claims {
     Claims {
         namespace: launch.namespace().to_owned(),

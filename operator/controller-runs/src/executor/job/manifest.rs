@@ -65,7 +65,7 @@ fn file_key(directory: usize, name: &str) -> String {
     format!("file-{directory}-{name}")
 }
 
-/// What identifies a Job.
+/// The name, label and owner of a Job.
 #[derive(Default)]
 pub(super) struct JobIdentity {
     pub(super) name: String,

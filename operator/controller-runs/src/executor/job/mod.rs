@@ -39,9 +39,10 @@ use ashlar_api::{PULL_REQUEST_LABEL, WORKSPACE_LABEL, Workspace};
 use ashlar_controller_model::{
     kubernetes::field_manager::patch_params,
     run::{
-        job::{self, key},
+        job::{self, JobReport, key},
         provider_cache::TicketIssuer,
         request::RunInfo,
+        run_state::RunState,
     },
 };
 use k8s_openapi::api::core::v1::{Pod, Secret};
@@ -143,7 +144,10 @@ impl JobExecutor {
             None => format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default()),
         };
         let pods = self.pods(namespace, &selector).await?;
-        if progress::may_be_running(&secret, &pods, ashlar_clock::now()) {
+        // A reusable Job outlives its runs, and no longer reads the Secret of a finished one.
+        let report = job::decode::<JobReport>(&secret, key::REPORT);
+        let is_finished = report.is_some_and(|report| matches!(report.state, RunState::Finished(_)));
+        if !is_finished && progress::may_be_running(&secret, &pods, ashlar_clock::now()) {
             self.set_key(&secret, key::ORPHANED).await
         } else {
             self.delete(&secret).await

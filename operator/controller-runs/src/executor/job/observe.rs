@@ -1,7 +1,7 @@
 //! Reads the state of a run from its Secret, and from the Job that executes it.
 //!
 //! A run is *restarted* by giving it the result `RunError::Abandoned`. That is no failure: the reconciler decides again,
-//! and normally requests the same run at once.
+//! and normally requests the same run immediately.
 
 use ashlar_controller_model::run::{
     job::{self, Assignment, JobReport, JobStop, key},
@@ -23,11 +23,8 @@ use super::{
 
 /// Kubernetes normally creates or rejects a Pod, and a reusable Job takes a run, within this time.
 const PROMPT_START: SignedDuration = SignedDuration::from_secs(5);
-/// How long a reusable Job that has started may leave a run untouched, for example because its node is unreachable.
+/// How long a reusable Job that has started may leave a run unclaimed, for example because its node is unreachable.
 const CLAIM_TIMEOUT: SignedDuration = SignedDuration::from_secs(30);
-/// A reusable Job that fails to start within this time may just have been killed. Slower failures, such as a Pod that
-/// cannot be scheduled, would take as long again in another Pod, so they are reported at once.
-const QUICK_FAILURE: SignedDuration = SignedDuration::from_secs(60);
 
 impl JobExecutor {
     /// The run in a lane, if it belongs to the Workspace `uid`. Also answers the Job's query for shared outputs.
@@ -69,8 +66,12 @@ impl JobExecutor {
             return self.conclude(&latest, run, stopped).await.map(Some);
         }
 
-        // A run that a reusable Job has started and lost may have killed that Job.
         if job::entry(&latest, key::ASSIGNMENT).is_some() && has_started(&latest) {
+            // The Job has only just claimed the run, so it is judged again at the next poll.
+            if !has_started(&secret) {
+                return Ok(Some(run));
+            }
+            // A run that a reusable Job has started and lost may have killed that Job.
             self.isolate(&run.info);
         }
         run.state = RunState::failed(error);
@@ -83,7 +84,8 @@ impl JobExecutor {
     async fn follow_job(&self, run: &mut Run, name: &str, owner: &Secret) -> kube::Result<Option<RunError>> {
         let namespace = &run.info.workspace.namespace;
         let (pods, creation) = self.read_pods(name, owner).await?;
-        if run.info.preview.is_none() && matches!(creation, PodCreation::Rejected(_)) {
+        let is_rejected = matches!(creation, PodCreation::Rejected(_));
+        if is_rejected && run.info.preview.is_none() && !self.quota.is_blocked(&run.info) {
             self.remove_previews(namespace).await?;
         }
         if !has_started(owner) {
@@ -131,21 +133,23 @@ impl JobExecutor {
         };
 
         let error = self.follow_job(run, &assignment.job_name(), &owner).await?;
-        let is_untouched = has_started(&owner) && !has_started(secret);
-        let is_ignored = is_untouched && progress::age(secret) > CLAIM_TIMEOUT;
-        run.needs_quick_poll |= is_untouched && progress::age(secret) < PROMPT_START;
+        let unclaimed_for = unclaimed_for(secret, &owner);
+        run.needs_quick_poll |= unclaimed_for.is_some_and(|time| time < PROMPT_START);
 
         match error {
-            None if !is_ignored => Ok(None),
-            // Quota has become free, and only a new Job tries to create its Pod at once.
-            Some(RunError::Abandoned) => self.delete(&owner).await.map(|()| error),
-            _ if has_started(&owner) || progress::age(&owner) < QUICK_FAILURE => {
-                self.set_key(&owner, key::CLOSED).await?;
-                self.isolate(&run.info);
-                Ok(Some(RunError::Abandoned))
-            }
-            _ => self.set_key(&owner, key::CLOSED).await.map(|()| error),
+            None if unclaimed_for.is_none_or(|time| time <= CLAIM_TIMEOUT) => return Ok(None),
+            // Quota has become free, and only a new Job tries to create its Pod immediately.
+            Some(RunError::Abandoned) => return self.delete(&owner).await.map(|()| error),
+            _ => self.set_key(&owner, key::CLOSED).await?,
         }
+
+        // If the Pod cannot be created or started, neither could the run's own.
+        let (pods, creation) = self.read_pods(&assignment.job_name(), &owner).await?;
+        if !has_started(&owner) && !progress::has_lost_pod(&pods, &creation) {
+            return Ok(error);
+        }
+        self.isolate(&run.info);
+        Ok(Some(RunError::Abandoned))
     }
 
     /// Completes a run that has a result. `stopped` says why its Job has stopped it, if the Job did.
@@ -175,8 +179,8 @@ impl JobExecutor {
         name: &str,
         owner: &Secret,
     ) -> kube::Result<(Vec<Pod>, PodCreation)> {
-        if let Some(cause) = job::decode(owner, key::REJECTED) {
-            return Ok((Vec::new(), PodCreation::rejected(cause)));
+        if let Some(cause) = job::decode::<String>(owner, key::REJECTED) {
+            return Ok((Vec::new(), PodCreation::rejected(&cause)));
         }
         let namespace = owner.metadata.namespace.as_deref().unwrap_or_default();
         objects::job_pods(&self.client, namespace, name, None, has_started(owner)).await
@@ -185,6 +189,13 @@ impl JobExecutor {
 
 fn has_started(secret: &Secret) -> bool {
     job::entry(secret, key::REPORT).is_some()
+}
+
+/// How long a reusable Job has been able to claim the run with this `secret`, if it has not done so.
+fn unclaimed_for(secret: &Secret, owner: &Secret) -> Option<SignedDuration> {
+    let report: JobReport = job::decode(owner, key::REPORT).filter(|_| !has_started(secret))?;
+    let running_for = ashlar_clock::now().duration_since(report.transcript.started_at?);
+    Some(running_for.min(progress::age(secret)))
 }
 
 /// The run according to its Secret alone.

@@ -73,6 +73,21 @@ pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> b
     entry(secret, key::REPORT).is_some() && pods.iter().any(|pod| pod_problem(pod, now).is_none())
 }
 
+/// Whether the Job had a Pod that was deleted or has ended, as opposed to one that cannot be created or started.
+pub(super) fn has_lost_pod(pods: &[Pod], creation: &PodCreation) -> bool {
+    let is_lost = |pod: &Pod| {
+        let status = pod.status.clone().unwrap_or_default();
+        let container = diagnosis::container_state(&status, super::manifest::CONTAINER);
+        pod.metadata.deletion_timestamp.is_some()
+            || diagnosis::has_ended(&status)
+            || container.terminated.is_some()
+    };
+    match pods {
+        [] => matches!(creation, PodCreation::Succeeded),
+        pods => pods.iter().all(is_lost),
+    }
+}
+
 /// The state that the Job has `reported`, advanced by the commands in the Secret that the Job has not seen yet.
 /// Otherwise, the reconciler would send those commands again.
 pub(super) fn reported_state(reported: Option<RunState>, secret: &Secret) -> RunState {
@@ -283,6 +298,21 @@ mod tests {
             Some(RunError::Failed { reason, message }) => format!("{}: {message}", reason.as_str()),
             _ => String::new(),
         }
+    }
+
+    #[test]
+    fn a_pod_that_cannot_start_is_not_lost() {
+        let is_lost =
+            |pod: Value| has_lost_pod(&[serde_json::from_value(pod).unwrap()], &PodCreation::Unknown);
+        assert!(!is_lost(pod(
+            "Pending",
+            json!({"waiting": {"reason": "ImagePullBackOff"}})
+        )));
+        assert!(is_lost(pod("Running", json!({"terminated": {"exitCode": 137}}))));
+        assert!(is_lost(pod("Failed", json!({}))));
+
+        assert!(has_lost_pod(&[], &PodCreation::Succeeded));
+        assert!(!has_lost_pod(&[], &PodCreation::rejected("denied")));
     }
 
     fn pod(phase: &str, state: Value) -> Value {

@@ -57,7 +57,7 @@ impl JobExecutor {
         for index in 0..MAX_JOBS_PER_GROUP {
             let name = format!("ashlar-job-{group:.24}-r{index}");
             match read(&self.cached_client, launch.namespace(), &name).await? {
-                Some(secret) if is_open(&secret) => return Ok(Some(self.assignment(&secret))),
+                Some(secret) if self.accepts_runs(&secret) => return Ok(Some(self.assignment(&secret))),
                 Some(_) => {}
                 None => _ = unused_name.get_or_insert(name),
             }
@@ -99,12 +99,15 @@ impl JobExecutor {
                 ..ObjectMeta::default()
             },
             type_: Some(REUSABLE_SECRET_TYPE.to_owned()),
+            string_data: Some([(key::MAC.to_owned(), self.mac(launch.namespace(), name))].into()),
             ..Secret::default()
         };
         let secret = match self.api(launch.namespace()).create(&post_params(), &secret).await {
             Err(kube::Error::Api(status)) if status.is_already_exists() => {
                 let existing = read(&self.client, launch.namespace(), name).await?;
-                return Ok(existing.filter(is_open).map(|secret| self.assignment(&secret)));
+                return Ok(existing
+                    .filter(|secret| self.accepts_runs(secret))
+                    .map(|secret| self.assignment(&secret)));
             }
             result => result?,
         };
@@ -137,11 +140,21 @@ impl JobExecutor {
         Ok(assignment)
     }
 
+    /// Whether the Job is open. The MAC prevents a user who can create Secrets from forging one.
+    fn accepts_runs(&self, secret: &Secret) -> bool {
+        let mac = self.mac(&secret.namespace().unwrap_or_default(), &secret.name_any());
+        is_open(secret) && job::entry(secret, key::MAC) == Some(mac.as_bytes())
+    }
+
+    fn mac(&self, namespace: &str, name: &str) -> String {
+        (self.sign)(format!("reusable Job {namespace}/{name}").as_bytes())
+    }
+
     fn assignment(&self, secret: &Secret) -> Assignment {
         let uid = secret.uid().unwrap_or_default();
         Assignment {
             secret: secret.name_any(),
-            password: (self.sign)(format!("reusable Job {uid}").as_bytes()),
+            mac: (self.sign)(format!("reusable Job {uid}").as_bytes()),
             uid,
         }
     }
@@ -190,15 +203,22 @@ impl JobExecutor {
 
     /// Deletes the reusable Jobs in `api` that have no run and no process, for example because their node has failed.
     pub async fn sweep_reusable_jobs(&self, api: &Api<Secret>) -> kube::Result<()> {
+        // An error in one namespace must not end the sweep of the others.
+        let mut result = Ok(());
         for secret in list(api).await? {
-            let name = self.assignment(&secret).job_name();
-            let (pods, _) = self.read_pods(&name, &secret).await?;
-            let has_started = job::entry(&secret, key::REPORT).is_some();
+            result = result.and(self.delete_if_unused(&secret).await);
+        }
+        result
+    }
 
-            let is_running = progress::may_be_running(&secret, &pods, ashlar_clock::now());
-            if !is_running && (has_started || progress::age(&secret) > UNUSED_AFTER) {
-                self.delete_unless_assigned(&secret).await?;
-            }
+    async fn delete_if_unused(&self, secret: &Secret) -> kube::Result<()> {
+        let name = self.assignment(secret).job_name();
+        let (pods, _) = self.read_pods(&name, secret).await?;
+        let has_started = job::entry(secret, key::REPORT).is_some();
+
+        let is_running = progress::may_be_running(secret, &pods, ashlar_clock::now());
+        if !is_running && (has_started || progress::age(secret) > UNUSED_AFTER) {
+            self.delete_unless_assigned(secret).await?;
         }
         Ok(())
     }

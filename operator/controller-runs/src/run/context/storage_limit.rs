@@ -8,7 +8,7 @@ use std::{os::unix::fs::MetadataExt, path::PathBuf};
 use walkdir::WalkDir;
 
 const MEBIBYTE: u64 = 1 << 20;
-/// Room for the container's log, and for the files that providers write during the apply.
+/// Space for the container's log, and for the files that providers write during the apply.
 const RESERVE: u64 = 16 * MEBIBYTE;
 
 pub struct StorageLimit {

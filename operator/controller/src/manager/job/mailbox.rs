@@ -104,7 +104,16 @@ impl Mailbox {
         }
     }
 
-    /// Tells the operator to assign no further runs to this reusable Job.
+    /// Replaces any earlier report.
+    pub(super) async fn report(&self, report: &JobReport) -> anyhow::Result<Secret> {
+        let patch = Patch::Merge(job::patch(&self.secret, key::REPORT, report));
+        let (name, params) = (self.secret.name_any(), patch_params());
+        retry(REPORT_TIMEOUT, || self.api.patch(&name, &params, &patch))
+            .await
+            .context("failed to report to the operator")
+    }
+
+    /// Marks this reusable Job as closed, so that the operator assigns it no further runs.
     pub(super) async fn close(&self) -> anyhow::Result<()> {
         let patch = Patch::Merge(job::patch(&self.secret, key::CLOSED, &true));
         let (name, params) = (self.secret.name_any(), patch_params());
@@ -133,8 +142,6 @@ impl Mailbox {
         changed: &Notify,
         stopped: &OnceLock<JobStop>,
     ) -> anyhow::Result<()> {
-        let name = self.secret.name_any();
-        let params = patch_params();
         loop {
             changed.notified().await;
             let current = executor
@@ -147,10 +154,7 @@ impl Mailbox {
                 transcript: current.transcript,
                 stopped: stopped.get().copied(),
             };
-            let patch = Patch::Merge(job::patch(&self.secret, key::REPORT, &report));
-            let secret = retry(REPORT_TIMEOUT, || self.api.patch(&name, &params, &patch))
-                .await
-                .context("failed to report to the operator")?;
+            let secret = self.report(&report).await?;
             if !is_finished {
                 continue;
             }

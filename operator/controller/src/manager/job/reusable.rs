@@ -87,7 +87,9 @@ pub(super) async fn serve(mut worker: Worker, own: &Mailbox) -> anyhow::Result<(
         maintenance.spawn(pool.clone().run_eviction());
     }
 
-    own.claim(&JobReport::default()).await?;
+    let mut started = JobReport::default();
+    started.transcript.started_at = Some(ashlar_clock::now());
+    own.claim(&started).await?;
     let result = job
         .take_runs(own, &assignment, Lifetime::new(sandbox.is_ok(), Instant::now()))
         .await;
@@ -126,7 +128,7 @@ impl ReusableJob {
         let mut runs = JoinSet::new();
         let mut seen = BTreeSet::new();
         let mut is_listed = false;
-        let mut is_told_to_close = false;
+        let mut is_close_requested = false;
 
         while !(lifetime.is_closed() && runs.is_empty()) {
             let closes_at = lifetime.closes_at(!runs.is_empty(), Instant::now());
@@ -137,14 +139,14 @@ impl ReusableJob {
                         if is_new && !*shutdown.borrow() {
                             runs.spawn(self.clone().take(secret.clone(), lifetime.accept(Instant::now())));
                         }
-                        is_told_to_close |= is_closing(&secret, assignment);
+                        is_close_requested |= is_closing(&secret, assignment);
                         // The runs that were assigned before the Job was closed may come later in the first list.
-                        is_listed && is_told_to_close
+                        is_listed && is_close_requested
                     }
                     Ok(watcher::Event::Delete(secret)) => secret.metadata.uid.as_ref() == Some(&assignment.uid),
                     Ok(watcher::Event::InitDone) => {
                         is_listed = true;
-                        is_told_to_close
+                        is_close_requested
                     }
                     // The watch retries by itself.
                     Ok(watcher::Event::Init) | Err(_) => false,
@@ -155,7 +157,6 @@ impl ReusableJob {
                         false
                     }
                     Ok(None) => true,
-                    // The operator notices that the run was not completed only once the Job has ended.
                     Err(error) => {
                         tracing::warn!("failed to execute a run: {error:#}");
                         true
@@ -183,6 +184,16 @@ impl ReusableJob {
         let kubeconfig = job::entry(&secret, key::KUBECONFIG).context("the run's Secret is incomplete")?;
         let uid = secret.uid().unwrap_or_default();
         let mailbox = Mailbox::open(&String::from_utf8_lossy(kubeconfig), &secret.name_any(), &uid).await?;
+
+        let result = self.execute(&mailbox, is_accepted).await;
+        if result.is_err() {
+            // The operator would otherwise wait for the run until the Job's other runs have ended.
+            let _ = timeout(MIN_CHECK_WAIT, mailbox.report(&declined())).await;
+        }
+        result
+    }
+
+    async fn execute(&self, mailbox: &Mailbox, is_accepted: bool) -> anyhow::Result<Option<Duration>> {
         let (request, keys) = mailbox.read_request().await?;
 
         // The Workspace's previous run may still be finishing.
@@ -190,12 +201,7 @@ impl ReusableJob {
         let workspace = self.workspaces.lock().entry(name).or_default().clone();
         let turn = timeout(MAX_PLAN_WAIT, workspace.lock()).await;
         if turn.is_err() || !is_accepted || !request.is_for_reusable_job() {
-            let declined = JobReport {
-                state: RunState::failed(RunError::Abandoned),
-                stopped: Some(JobStop::Declined),
-                ..JobReport::default()
-            };
-            return mailbox.claim(&declined).await.map(|()| None);
+            return mailbox.claim(&declined()).await.map(|()| None);
         }
 
         let idle_period = match request.info.kind {
@@ -205,7 +211,7 @@ impl ReusableJob {
         let (queue, max_wait) = self.queue_for(&request);
         let stopped = self
             .worker
-            .execute(&mailbox, request, keys, queue, Some(max_wait))
+            .execute(mailbox, request, keys, queue, Some(max_wait))
             .await?;
         Ok(stopped.is_none().then_some(idle_period))
     }
@@ -221,6 +227,14 @@ impl ReusableJob {
             // A check of the state's replica starts no provider, so it needs no slot.
             _ => (FairQueue::new(1), MIN_CHECK_WAIT),
         }
+    }
+}
+
+fn declined() -> JobReport {
+    JobReport {
+        state: RunState::failed(RunError::Abandoned),
+        stopped: Some(JobStop::Declined),
+        ..JobReport::default()
     }
 }
 

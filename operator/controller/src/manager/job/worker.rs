@@ -45,7 +45,7 @@ use crate::manager::{
     settings::{LocalSettings, WorkRoot},
 };
 
-/// What the runs of a Job share.
+/// The resources that the runs of a Job share.
 pub(super) struct Worker {
     pub(super) args: OperatorArgs,
     pub(super) resources: Arc<SharedResources>,
@@ -152,14 +152,16 @@ impl Worker {
         result.map(|()| stopped.get().copied())
     }
 
-    /// `None` in a Job that an earlier release has created.
+    /// `None` in a Job that an earlier release has created, and on a node that does not limit ephemeral storage, which
+    /// reports 0.
     fn storage_limit(&self) -> Option<StorageLimit> {
         let args = &self.args;
         let directories = [&args.work_dir, &args.cache_dir]
             .into_iter()
             .chain(&args.sources.source_cache_dir);
-        Some(StorageLimit {
-            bytes: std::env::var(variable::STORAGE_LIMIT).ok()?.parse().ok()?,
+        let bytes = std::env::var(variable::STORAGE_LIMIT).ok()?.parse().ok()?;
+        (bytes > 0).then(|| StorageLimit {
+            bytes,
             directories: directories.cloned().collect(),
         })
     }

@@ -13,6 +13,8 @@ pub(in crate::executor::job) struct Shortage {
     pub(super) quota: String,
     /// The requested amounts of the resources that the quota lacks.
     pub(super) requested: BTreeMap<String, f64>,
+    /// The amounts of those resources that were free at the rejection.
+    pub(super) free: BTreeMap<String, f64>,
     /// Whether the request would exceed even an unused quota.
     pub(super) is_permanent: bool,
     /// The API server's description.
@@ -31,13 +33,17 @@ impl Shortage {
         let text = &message[message.find("exceeded quota: ")?..];
         let (quota, rest) = text.split_once(": ")?.1.split_once(", requested: ")?;
         let (requested, rest) = rest.split_once(", used: ")?;
-        let (_, limited) = rest.split_once(", limited: ")?;
+        let (used, limited) = rest.split_once(", limited: ")?;
 
-        let (requested, limited) = (amounts(requested)?, amounts(limited)?);
+        let (requested, used, limited) = (amounts(requested)?, amounts(used)?, amounts(limited)?);
+        let free = |(resource, limit): (&String, &f64)| {
+            (resource.clone(), limit - used.get(resource).unwrap_or(&0.0))
+        };
         let exceeds_limit = |(resource, amount)| limited.get(resource).is_some_and(|limit| amount > limit);
         Some(Self {
             quota: quota.to_owned(),
             is_permanent: requested.iter().any(exceeds_limit),
+            free: limited.iter().map(free).collect(),
             requested,
             text: text.to_owned(),
         })
@@ -77,6 +83,15 @@ mod tests {
         );
         assert!(parse("limits.memory=2Gi,pods=1", "limits.memory=2G,pods=1").is_permanent);
         assert!(parse("count/jobs.batch=1", "count/jobs.batch=0").is_permanent);
+    }
+
+    #[test]
+    fn a_long_rejection_is_read_whole() {
+        let list =
+            Vec::from_iter((0..9).map(|index| format!("requests.example.com/device-{index}=1"))).join(",");
+        let message = format!("exceeded quota: team, requested: {list}, used: {list}, limited: {list}");
+        let shortage = Shortage::of(&PodCreation::rejected(&message)).unwrap();
+        assert_eq!(shortage.free.len(), 9);
     }
 
     #[test]
