@@ -1,5 +1,10 @@
 {{- define "ashlar.jobMode" -}}
-{{- (.Values.jobs | default dict).mode | default "disabled" }}
+{{- $jobs := .Values.jobs | default dict }}
+{{- $mode := $jobs.mode | default "disabled" }}
+{{- if and $jobs.reuse (eq $mode "disabled") }}
+{{- fail "jobs.reuse needs Jobs: set jobs.mode to optional, default or required" }}
+{{- end }}
+{{- $mode }}
 {{- end }}
 
 {{- /* The `jobs.providerCache` values and the name of the Service, as JSON. Values from an older chart lack the defaults. */ -}}
@@ -52,7 +57,8 @@ spec:
         - {name: ASHLAR_WORK_DIR, value: /work}
         - {name: ASHLAR_SHUTDOWN_GRACE, value: {{ int $values.terminationGracePeriodSeconds | quote }}}
         {{- range $jobs.extraEnv }}
-        - {{ toJson . }}
+        {{- /* `helm --set` turns `true` into a Boolean, but Kubernetes needs a string. */}}
+        - {{ ternary (merge (dict "value" (toString .value)) .) . (kindIs "bool" .value) | toJson }}
         {{- end }}
       volumeMounts:
         - {name: cache, mountPath: /cache}
@@ -82,6 +88,10 @@ spec:
 - apiGroups: [""]
   resources: [limitranges]
   verbs: [list]
+# A run that waits for quota starts as soon as there is capacity.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list, watch]
 # Only an Event shows why a Job cannot create its Pod.
 - apiGroups: [events.k8s.io]
   resources: [events]

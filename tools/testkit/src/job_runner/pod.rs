@@ -41,11 +41,10 @@ pub(super) fn run(node: &Node, object: &Value) {
         started: Instant::now(),
         states: BTreeMap::new(),
     };
-    let volumes = node.volumes(if pod.is_bound {
-        pod.name
-    } else {
-        text(&labels["ashlar.dev/workspace-uid"])
-    });
+    let workspace = labels["ashlar.dev/workspace-uid"]
+        .as_str()
+        .filter(|_| !pod.is_bound);
+    let volumes = node.volumes(workspace.unwrap_or(pod.name));
     let result = pod.run_containers(&lock(&volumes));
     // The operator deletes the Job as soon as it has the result.
     let _ = pod.finish(result);
@@ -139,7 +138,7 @@ impl<'a> Pod<'a> {
             .stdin(Stdio::null())
             .stdout(output.try_clone()?)
             .stderr(output);
-        let code = self.wait(self.node.spawn(&mut command)?)?;
+        let code = self.wait(self.node.spawn(self.name, &mut command)?)?;
         let mut end = json!({"exitCode": code, "reason": if code == 0 { "Completed" } else { "Error" }});
         if code != 0 && container["terminationMessagePolicy"] == "FallbackToLogsOnError" {
             end["message"] = tail(&log, 400)?.into();

@@ -44,8 +44,9 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     // `last_failure` delays the next attempt. If the spec has changed since the failure, the edit may have fixed the
     // cause, so some failures are cleared and retried immediately.
     let reported_generation = match run {
-        Some(run) => run.info.generation,
-        None => status.observed_generation,
+        // The retry can start before the status without the failure has been written.
+        Some(run) if run.result().is_some() || generation != Some(run.info.generation) => run.info.generation,
+        _ => status.observed_generation,
     };
     if generation != Some(reported_generation) {
         backend::retry_after_edit(&mut status);
@@ -57,13 +58,13 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
 }
 
 /// Clears the last failure, which ends its backoff. A deletion clears any failure. An edit clears only a failed Job, or
-/// a lost run of a Workspace with `spec.execution`, because the edit may have corrected the Job's settings.
+/// a lost or evicted run of a Workspace with `spec.execution`, because the edit may have corrected the Job's settings.
 fn retry_after_edit_or_deletion(status: &mut WorkspaceStatus, workspace: &Workspace) {
     status
         .last_failure
         .take_if(|failure| match Reason::parse(&failure.reason) {
             Some(Reason::JobFailed) => true,
-            Some(Reason::RunLost) if workspace.spec.execution.is_some() => true,
+            Some(Reason::RunLost | Reason::Interrupted) if workspace.spec.execution.is_some() => true,
             _ => workspace.metadata.deletion_timestamp.is_some(),
         });
 }
