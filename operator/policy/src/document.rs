@@ -19,11 +19,27 @@ use crate::{
     names::matches_any,
 };
 
+/// The field of `plan` that comes from the Workspace, and not from the plan's JSON.
+pub(crate) const UNDECLARED_DESTROY: &str = "undeclaredDestroy";
+
 const PLAN: Variable = (
     "plan",
     &[
-        "creates", "updates", "deletes", "replaces", "reads", "forgets", "imports", "moves", "invokes",
-        "outputs", "drift", "missing", "deferred", "changes",
+        "creates",
+        "updates",
+        "deletes",
+        "replaces",
+        "reads",
+        "forgets",
+        "imports",
+        "moves",
+        "invokes",
+        "outputs",
+        "drift",
+        "missing",
+        "deferred",
+        "changes",
+        UNDECLARED_DESTROY,
     ],
 );
 const WORKSPACE: Variable = ("workspace", &["namespace", "name"]);
@@ -68,7 +84,7 @@ pub(crate) struct Change {
 }
 
 impl Document {
-    pub(crate) fn new(plan: &Json, namespace: &str, name: &str) -> Self {
+    pub(crate) fn new(plan: &Json, namespace: &str, name: &str, is_undeclared_destroy: Option<bool>) -> Self {
         let resources = items(&plan["resource_changes"]).filter_map(Change::of_resource);
         let changes: Vec<_> = resources
             .chain(dropped_objects(plan).map(Change::from_dropped_object))
@@ -81,6 +97,7 @@ impl Document {
         }
         let values = changes.iter().map(|change| change.value.clone_as_boxed());
         fields.push(("changes", list(values)));
+        fields.extend(is_undeclared_destroy.map(|value| (UNDECLARED_DESTROY, plain(&value.into()))));
 
         Self {
             plan: object(fields),

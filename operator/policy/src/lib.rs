@@ -35,7 +35,7 @@ mod source;
 mod windows;
 
 pub use approvals::{Authors, Review, Shortfall, Tally, tally};
-pub use destroy::may_match_destroy;
+pub use destroy::{may_match_deletion, may_match_destroy};
 pub use expression::NameKind;
 pub use names::{RuleName, matches_any};
 pub use rules::{
@@ -43,6 +43,7 @@ pub use rules::{
     evaluate::{needs_masked_value, needs_unknown_value},
     findings::{RuleFindings, RuleSet},
     lint::validate,
+    undeclared::declares_destroy,
 };
 pub use selector::{covers, selector_warnings, selects};
 pub use windows::{Closure, closure, window_mistakes};

@@ -7,7 +7,7 @@ use std::{
 };
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{PlanPolicy, PlanPolicySpec, Workspace, escape_line};
+use ashlar_api::{PlanKind, PlanPolicy, PlanPolicySpec, Workspace, escape_line};
 use ashlar_policy::{NameKind, Rules, closure, covers, validate, window_mistakes};
 use ashlar_status::Ruling;
 use jiff::Timestamp;
@@ -87,7 +87,8 @@ pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> a
         ));
     }
 
-    let rules = rules_of(&policies, &workspace);
+    // The plan's JSON does not show its kind. The plan of a Workspace that is being deleted is taken to be its destroy.
+    let rules = rules_of(&policies, &workspace).for_plan(&workspace, PlanKind::Destroy);
     let findings = rules.findings(&plan, namespace, &workspace.name_any());
     for result in &findings.results {
         print(&format!("{:?}: {}", result.effect, result.message));

@@ -231,7 +231,8 @@ fn add_plan(
     rules: &Rules,
     reviews: Vec<Review>,
 ) {
-    let Some(results) = subject.results.verify(plan.digest, rules) else {
+    let evaluated = rules.clone().for_plan(subject.workspace, plan.kind);
+    let Some(results) = subject.results.verify(plan.digest, &evaluated) else {
         findings.is_outdated = true;
         return;
     };

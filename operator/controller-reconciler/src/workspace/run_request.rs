@@ -102,7 +102,7 @@ impl Requester<'_> {
             configuration: source.configuration,
             inputs: source.inputs,
             inputs_digest: source.inputs_digest,
-            rules: rules.without_containers(),
+            rules: rules.without_containers().for_plan(self.workspace, kind),
             defer_lock: false,
             is_unedited: false,
             recheck: None,

@@ -11,7 +11,7 @@ use ashlar_api::{ChangeAction, ChangeCause, PolicyRule};
 use serde_json::{Value as Json, json};
 
 use crate::{
-    document::COUNTS,
+    document::{COUNTS, UNDECLARED_DESTROY},
     expression::predict::{Estimate, Frequency, Scalar, is_always_false},
     source::{BASE_COST, Source},
 };
@@ -33,6 +33,20 @@ pub fn may_match_destroy(
     name: Option<&str>,
     further_actions: &[ChangeAction],
 ) -> bool {
+    [false, true]
+        .into_iter()
+        .any(|is_declared| may_match_deletion(rule, namespace, name, further_actions, is_declared))
+}
+
+/// Like [`may_match_destroy`], for a deleted Workspace. `is_declared` is the result of
+/// [`declares_destroy`](crate::declares_destroy) for its spec.
+pub fn may_match_deletion(
+    rule: &PolicyRule,
+    namespace: &str,
+    name: Option<&str>,
+    further_actions: &[ChangeAction],
+    is_declared: bool,
+) -> bool {
     let kinds = ChangeKind::all(further_actions);
     let workspace = Estimate::record([
         ("namespace", Estimate::of_json(&json!(namespace))),
@@ -43,7 +57,10 @@ pub fn may_match_destroy(
             }),
         ),
     ]);
-    let globals = [("plan", plan_estimate(&kinds)), ("workspace", workspace)];
+    let globals = [
+        ("plan", plan_estimate(&kinds, is_declared)),
+        ("workspace", workspace),
+    ];
 
     // An expression that does not compile makes the rule inconclusive, which counts as a possible match.
     let expression = Source::of_rule(rule).compile();
@@ -123,9 +140,12 @@ impl ChangeKind {
 }
 
 /// The variable `plan`, for any number of changes of these kinds.
-fn plan_estimate(kinds: &[ChangeKind]) -> Estimate {
+fn plan_estimate(kinds: &[ChangeKind], is_declared: bool) -> Estimate {
     let changes = Estimate::list_of(kinds.iter().map(ChangeKind::estimate));
-    let mut fields = vec![("changes", changes)];
+    let mut fields = vec![
+        ("changes", changes),
+        (UNDECLARED_DESTROY, Estimate::of_json(&json!(!is_declared))),
+    ];
 
     for (field, action) in COUNTS {
         let count = if kinds.iter().any(|kind| kind.has(action)) {

@@ -62,6 +62,7 @@ impl Type {
                 "creates" | "updates" | "deletes" | "replaces" | "reads" | "forgets" | "imports" | "moves"
                 | "invokes" | "outputs" | "drift" | "missing" | "deferred",
             ) => Self::Count,
+            ("plan", "undeclaredDestroy") => Self::Bool,
             ("workspace", "namespace") => Self::Text(Values::Names(NameKind::Namespace)),
             ("workspace", "name") | ("change", "address" | "name") => Self::Text(Values::Any),
             ("change", "module") => Self::Text(Values::ModuleAddress),

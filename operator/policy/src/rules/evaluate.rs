@@ -57,7 +57,7 @@ impl Rules {
 
     /// Like [`Self::evaluate_with_checks`], and also reports which values the inconclusive rules lack.
     pub fn findings(&self, plan: &Json, namespace: &str, name: &str) -> RuleFindings {
-        let document = Document::new(plan, namespace, name);
+        let document = Document::new(plan, namespace, name, self.is_undeclared_destroy);
         let cost_limit = BASE_COST + COST_PER_PLAN_VALUE * document.size();
 
         let mut findings = RuleFindings::default();

@@ -1,13 +1,14 @@
 //! The rules of the PlanPolicies that cover a Workspace, and its `autoWhen` expressions.
 //!
 //! This file collects them and answers questions about their definitions. `evaluate` computes their results for a plan, and
-//! `lint` finds the mistakes that do not depend on a plan.
+//! `lint` finds the mistakes that do not depend on a plan. `undeclared` supplies the one variable that depends on the spec.
 
 pub(crate) mod evaluate;
 pub(crate) mod findings;
 pub(crate) mod lint;
 #[cfg(test)]
 mod tests;
+pub(crate) mod undeclared;
 
 use ashlar_api::{
     Approval, ApprovalPolicy, ApprovalRequirement, Check, PlanPolicySpec, PolicyRule, RuleEffect, RuleResult,
@@ -20,6 +21,9 @@ pub struct Rules {
     /// Each rule with the name of its policy.
     policy_rules: Vec<(String, PolicyRule)>,
     auto_when: Vec<String>,
+    /// The value of `plan.undeclaredDestroy`, if [`Self::for_plan`] has found an expression that names it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    is_undeclared_destroy: Option<bool>,
 }
 
 impl Rules {
@@ -38,6 +42,7 @@ impl Rules {
                 ApprovalPolicy::AutoWhen => approval.auto_when.clone(),
                 ApprovalPolicy::Manual | ApprovalPolicy::Auto => Vec::new(),
             },
+            is_undeclared_destroy: None,
         }
     }
 

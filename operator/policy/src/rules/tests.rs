@@ -1,5 +1,6 @@
 //! Evaluates and validates rules against one plan.
 
+use ashlar_api::{PlanKind, Workspace};
 use serde_json::json;
 
 use serde_json::Value as Json;
@@ -39,7 +40,9 @@ fn policy(mut rule: Json) -> PlanPolicySpec {
 
 #[track_caller]
 fn check(rule: Json, expected: &str) {
-    let rules = Rules::new([("p", &policy(rule))], &Approval::default());
+    let workspace = Workspace::new("app", Default::default());
+    let rules =
+        Rules::new([("p", &policy(rule))], &Approval::default()).for_plan(&workspace, PlanKind::Apply);
     let results = rules.evaluate(&plan(), "team", "app");
     assert_eq!(
         rules.findings(&plan(), "team", "app").needs_masked_value,

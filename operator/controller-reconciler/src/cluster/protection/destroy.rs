@@ -6,7 +6,7 @@
 //! - A rule denies it, or a resource has `prevent_destroy`.
 //! - It waits for a dependent Workspace that outlives the namespace.
 //!
-//! There is no plan yet, so a rule is assumed to match unless [`may_match_destroy`] or the resource types in the state
+//! There is no plan yet, so a rule is assumed to match unless [`may_match_deletion`] or the resource types in the state
 //! show that it cannot.
 //!
 //! A wait for `approvedPlan`, `suspend` or `deletionProtection` is no obstacle, because a user can still edit the spec.
@@ -19,7 +19,7 @@ use ashlar_api::{
     RunPhase, StateStatus, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
-use ashlar_policy::{matches_any, may_match_destroy};
+use ashlar_policy::{declares_destroy, matches_any, may_match_deletion, may_match_destroy};
 
 use crate::cluster::{
     dependencies::dependents::has_state_elsewhere, inputs::service_accounts::wants_kubeconfig,
@@ -40,6 +40,8 @@ pub(super) struct Destroy {
     pub(super) shared_with: BTreeSet<String>,
     execution: Option<ExecutionMode>,
     requires_approvals: bool,
+    /// Whether `mode: Destroy` declares the destroy.
+    is_declared: bool,
     /// Whether a plan refreshes the state first. Otherwise, a destroy plan also lists the moves of its objects.
     refreshes: bool,
     /// The spec field that requires a ServiceAccount token, if any.
@@ -84,6 +86,7 @@ impl Destroy {
             shared_with: shared_with.cloned().collect(),
             execution: spec.execution.as_ref().and_then(|execution| execution.mode),
             requires_approvals: spec.approval.require.is_some(),
+            is_declared: declares_destroy(spec),
             refreshes: spec.plan.refresh,
             token_use: token_use(spec, status),
         })
@@ -150,11 +153,12 @@ impl Destroy {
         }
 
         let WorkspaceRef { namespace, name, .. } = &self.workspace;
-        may_match_destroy(
+        may_match_deletion(
             rule,
             namespace,
             Some(name),
             &self.further_actions(context.may_invoke),
+            self.is_declared,
         )
     }
 }

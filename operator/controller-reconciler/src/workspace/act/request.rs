@@ -530,7 +530,10 @@ fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunActio
     Some(RunAction::PlanOperation(Box::new(OperationPlanParams {
         operation,
         inputs_digest,
-        rules: observed.rules.without_containers(),
+        rules: observed
+            .rules
+            .without_containers()
+            .for_plan(&observed.workspace, PlanKind::Operation),
         import,
         backend,
         lineage: expected.map(|state| state.lineage.clone()),

@@ -211,3 +211,24 @@ fn the_message_stops_changing_when_the_list_is_long() {
     assert_ne!(message(MAX_NAMED), message(MAX_NAMED + 1));
     assert_eq!(message(MAX_NAMED + 1), message(5000));
 }
+
+// Guards: guarantee an-undeclared-destroy-needs-approval
+#[test]
+fn a_rule_about_undeclared_destroys_blocks_the_namespace_unless_the_mode_declares_all_of_it() {
+    let rule = json!({"name": "r", "effect": "RequireApproval", "expression": "plan.undeclaredDestroy"});
+    let blocked = "PlanApprovals if rule p/r matches";
+    for (spec, expected) in [
+        (json!({}), blocked),
+        (json!({"mode": "Destroy"}), ""),
+        (
+            json!({"mode": "Destroy", "plan": {"targets": ["aws_vpc.a"]}}),
+            blocked,
+        ),
+    ] {
+        assert_eq!(
+            obstacle(spec.clone(), json!({}), Some(rule.clone()), false),
+            expected,
+            "{spec}"
+        );
+    }
+}

@@ -198,16 +198,15 @@ fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved
         return;
     }
 
-    let always_needs_approval = rules.require_approval_always();
     let modules: &[_] = match (&status.source, &resolution.source) {
         (Some(fetched), Some(_)) => &fetched.modules,
         _ => &[],
     };
     let facts = WarningFacts {
-        is_gate_enforced: subject.admission.restricts_spec || always_needs_approval,
+        is_gate_enforced: subject.admission.restricts_spec || rules.require_approval_always(),
         is_exposed: neighbors
             .is_exposed
-            .map(|is_exposed| is_exposed && !always_needs_approval),
+            .map(|is_exposed| is_exposed && !rules.require_approval_of_undeclared_destroys()),
         has_application: tracker::known_application(&workspace.metadata).is_some(),
         namespace: &subject.reference.namespace,
         outputs,
