@@ -241,6 +241,13 @@ impl Observation {
         plugin_command(verb, &self.key, arguments)
     }
 
+    /// The sentence that offers a handover in place of the pending destroy, if the Workspace is being deleted.
+    pub(crate) fn handover_offer(&self) -> Option<String> {
+        let command = self.command("handover", &[]);
+        (self.deleting && self.has_pending_destroy())
+            .then(|| format!("To keep the resources instead, run `{command}`."))
+    }
+
     /// A command that shows or approves the pending plan. If the plan is a preview, the command names its pull request.
     pub(crate) fn plan_command(&self, verb: &str, arguments: &[&str]) -> String {
         let Some(pull_request) = self.pull_request else {

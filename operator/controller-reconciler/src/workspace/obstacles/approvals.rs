@@ -334,7 +334,7 @@ fn add_remedy(observed: &Observation, obstacles: &mut [Obstacle], digest: &str, 
     }
 
     let approve = observed.command("approve", &[]);
-    let sentence = if observed.is_namespace_terminating {
+    let mut sentence = if observed.is_namespace_terminating {
         remedy.text
     } else if is_approval_premature(obstacles) {
         format!("For the commands, run `{}`.", observed.command("explain", &[]))
@@ -343,7 +343,30 @@ fn add_remedy(observed: &Observation, obstacles: &mut [Obstacle], digest: &str, 
     } else {
         format!("Use `{approve}`.")
     };
+    if let Some(offer) = offer_handover(observed, obstacles) {
+        sentence = append_sentence(&sentence, &offer);
+    }
     format!("{sentence} The digest is {digest}")
+}
+
+/// Adds the alternative to approving a deleted Workspace's destroy to the last obstacle that needs approval. Returns the
+/// added sentence, or `None` if there is no such destroy, or if an obstacle already offers the handover.
+fn offer_handover(observed: &Observation, obstacles: &mut [Obstacle]) -> Option<String> {
+    let offer = observed.handover_offer()?;
+    let command = observed.command("handover", &[]);
+    if obstacles
+        .iter()
+        .any(|obstacle| obstacle.commands.contains(&command))
+    {
+        return None;
+    }
+
+    let last = obstacles
+        .iter_mut()
+        .rfind(|obstacle| obstacle.awaits_approval())?;
+    // The command is only in the text, because readers take an entry of `commands` for the one that approves.
+    last.remedy = append_sentence(&last.remedy, &offer);
+    Some(offer)
 }
 
 fn choose_remedy(

@@ -361,6 +361,11 @@ fn wait_advice(obstacle: &Obstacle, observed: &Observation, assessment: &Assessm
     if let Some(evidence) = still_desired(assessment) {
         return format!(" {}{sync_advice}", evidence.text());
     }
+    if obstacle.reason == Reason::ApprovalRejected
+        && let Some(offer) = observed.handover_offer()
+    {
+        return format!(" {offer}{sync_advice}");
+    }
 
     let blocks_destroy = observed.deleting
         && observed.deletion_policy == DeletionPolicy::Destroy
