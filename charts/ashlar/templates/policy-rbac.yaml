@@ -35,6 +35,9 @@ rules:
   - apiGroups: [kustomize.toolkit.fluxcd.io]
     resources: [kustomizations]
     verbs: [get, list]
+  - apiGroups: [helm.toolkit.fluxcd.io]
+    resources: [helmreleases]
+    verbs: [get, list]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -83,7 +83,7 @@ pub enum RecordedEvidence {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LastingWarning {
-    /// The Workspace's Argo CD Application is missing or unreadable.
+    /// The Workspace's Argo CD Application, Flux Kustomization or Helm release is missing or unreadable.
     UnreadableApplication,
     /// `spec.outputs.include` has this name, which is not that of an output.
     UnknownOutput(String),

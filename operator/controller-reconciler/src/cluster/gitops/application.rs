@@ -9,12 +9,12 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_controller_model::states::origin::repository;
 use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{
     json::{self, items, string, text},
+    source::{Source, has_failed_hydration},
     tracker::Instance,
 };
 use crate::cluster::watches::index::ObjectKey;
@@ -24,8 +24,6 @@ const CASCADE_FINALIZER: &str = "resources-finalizer.argocd.argoproj.io";
 const IN_CLUSTER: [&str; 2] = ["https://kubernetes.default.svc", "in-cluster"];
 /// The types of the conditions that explain the sync status `Unknown`.
 const COMPARISON_ERRORS: [&str; 3] = ["ComparisonError", "InvalidSpecError", "UnknownError"];
-/// The default branch, whose name the status does not show.
-const HEAD: &str = "HEAD";
 
 /// An Argo CD Application. It does not implement `Debug`, because a URL can contain credentials.
 pub(super) struct Application {
@@ -45,7 +43,7 @@ pub(super) struct Application {
     pub(super) cascades: bool,
     /// Whether the last comparison with the manifests succeeded.
     pub(super) is_compared: bool,
-    /// Whether the last comparison failed. Before the first comparison, this and `is_compared` are both false.
+    /// Whether the last comparison or hydration failed. Before the first comparison, this and `is_compared` are both false.
     pub(super) has_failed: bool,
     /// Since when the comparison has failed with the same message.
     pub(super) failed_since: Option<Timestamp>,
@@ -58,13 +56,6 @@ pub(super) struct Application {
     /// The Application's Workspaces. While a sync runs, the list also has the other objects that are out of sync. It is
     /// empty for an Application without Workspaces.
     pub(super) entries: Vec<Entry>,
-}
-
-pub(super) struct Source {
-    url: String,
-    target_revision: String,
-    /// The revision that was compared.
-    pub(super) revision: Option<String>,
 }
 
 /// An item of `status.resources`.
@@ -120,12 +111,12 @@ impl Application {
             deleted_at,
             cascades: deleted_at.is_some() && finalizers.any(|name| name.starts_with(CASCADE_FINALIZER)),
             is_compared,
-            has_failed,
+            has_failed: has_failed || has_failed_hydration(spec, status),
             failed_since: errors
                 .filter_map(|error| json::time(&error["lastTransitionTime"]))
                 .max(),
             compared_at: json::time(&status["reconciledAt"]),
-            sources: sources(spec, &status["sync"]),
+            sources: Source::decode_all(spec, status),
             is_syncing: status["operationState"]["phase"] == "Running",
             sync_started: json::time(&status["operationState"]["startedAt"]),
             entries: entries(status, destination.unwrap_or_default()),
@@ -137,8 +128,7 @@ impl Application {
         self.key.name == instance.name && namespace.is_none_or(|namespace| *namespace == self.key.namespace)
     }
 
-    /// Pairs each source of this Application with each source of `other` that has the same repository and target
-    /// revision. `HEAD` may name any branch, so it matches every target revision.
+    /// Pairs each source of this Application with each source of `other` that may be the same.
     pub(super) fn shared_sources<'a>(
         &'a self,
         other: &'a Self,
@@ -147,10 +137,7 @@ impl Application {
             .sources
             .iter()
             .flat_map(move |own| other.sources.iter().map(move |source| (own, source)));
-        pairs.filter(|(own, source)| {
-            let targets = [&*own.target_revision, &*source.target_revision];
-            own.url == source.url && (targets[0] == targets[1] || targets.contains(&HEAD))
-        })
+        pairs.filter(|(own, source)| own.is_shared_with(source))
     }
 
     pub(super) fn workspaces(&self) -> impl Iterator<Item = &Entry> + Clone {
@@ -167,26 +154,6 @@ impl Entry {
     fn is_workspace(&self) -> bool {
         self.key.kind == "Workspace" && matches!(&*self.group, "ashlar.dev" | "")
     }
-}
-
-fn sources(spec: &Value, sync: &Value) -> Vec<Source> {
-    match items(&spec["sources"]) {
-        [] => source(&spec["source"], &sync["revision"]).into_iter().collect(),
-        sources => {
-            let indexed = sources.iter().enumerate();
-            indexed
-                .filter_map(|(index, item)| source(item, &sync["revisions"][index]))
-                .collect()
-        }
-    }
-}
-
-fn source(item: &Value, revision: &Value) -> Option<Source> {
-    Some(Source {
-        url: repository(text(&item["repoURL"])?).to_owned(),
-        target_revision: text(&item["targetRevision"]).unwrap_or(HEAD).to_owned(),
-        revision: string(revision),
-    })
 }
 
 fn entries(status: &Value, default_namespace: &str) -> Vec<Entry> {

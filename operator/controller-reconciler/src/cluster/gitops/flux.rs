@@ -32,7 +32,7 @@ const WORKSPACE_SUFFIX: &str = "_ashlar.dev_Workspace";
 const APPLY_FAILURES: [&str; 2] = ["BuildFailed", "ReconciliationFailed"];
 
 pub(super) struct Kustomization {
-    key: ObjectKey,
+    pub(super) key: ObjectKey,
     /// Its state as the owner of the Workspaces that name it: active, terminating or unreadable.
     role: Owner,
     /// Whether it applies to the cluster of a kubeconfig.

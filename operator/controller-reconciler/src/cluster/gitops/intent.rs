@@ -75,6 +75,9 @@ pub(crate) enum SuccessorEvidence {
     /// This owner has failed, so its status does not show what it desires. It is either the Workspace's own, or another
     /// one that may have received the manifest.
     NotCompared(ObjectKey),
+    /// This HelmRelease is not being deleted, but its Helm release is uninstalled or unreadable. Flux uninstalls a release
+    /// before it retries an installation, and if the name of the chart or of the release changes.
+    MayReinstall(ObjectKey),
     /// A sync has applied the Workspace again after its deletion.
     ClaimedAgain,
     /// This Kustomization has applied the terminating Namespace again. It cannot apply a Workspace there until the old
@@ -201,6 +204,9 @@ impl SuccessorEvidence {
             Self::NotCompared(owner) => {
                 format!("{owner} cannot build or apply its manifests, so it may desire this Workspace.")
             }
+            Self::MayReinstall(owner) => format!(
+                "{owner} still exists, but its Helm release is uninstalled or unreadable, so it may install this Workspace again."
+            ),
             Self::ClaimedAgain => {
                 "A sync applied this Workspace after its deletion, so the deletion may be a move or may have been reverted."
                     .to_owned()

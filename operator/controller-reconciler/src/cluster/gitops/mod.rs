@@ -2,6 +2,9 @@
 //!
 //! # Deletions
 //!
+//! This detection is a best effort, and is not meant to recognize further kinds of move. The chart value
+//! `approvals.confirmDestroys` protects against all of them, without depending on this module.
+//!
 //! A tool deletes a Workspace when its manifest is removed, but also when it is renamed, moved or created again. Only a removal
 //! should destroy resources. A *tracker* is the Application, Kustomization or Helm release that the Workspace's
 //! metadata names, and the *owner* is the object behind that name. An owner *prunes* an object when it deletes it
@@ -30,7 +33,7 @@
 //! |---|---|
 //! | A deleted Workspace's own tracker | Not reused |
 //! | All Applications or Kustomizations | One second per ten objects, up to five minutes. The confirmation of a destroy accepts one minute |
-//! | Whether a live Workspace's Application is readable | One minute |
+//! | Whether a live Workspace's owner is readable | One minute |
 //! | The Application of a waiting Workspace, for `sync_wait` | Ten seconds |
 //!
 //! # Modules
@@ -43,40 +46,51 @@
 //! | `lookalike` | Finds a likely successor that has another state |
 //! | `sync_wait` | Advises if a Workspace and a sync wait for each other |
 //! | `lists` | Lists the tools' objects, and shares the results |
-//! | `application`, `json` | Decode an Argo CD Application, and the fields of any tool's objects |
+//! | `application`, `source`, `helm_release`, `json` | Decode an Argo CD Application, its sources, a Flux HelmRelease, and the fields of any tool's objects |
 
 mod application;
 mod argo;
 mod flux;
 mod helm;
+mod helm_release;
 pub(crate) mod intent;
 mod json;
 mod lists;
 mod lookalike;
+mod source;
 pub(crate) mod sync_wait;
 pub(crate) mod tracker;
 
 use ashlar_api::Workspace;
-use jiff::SignedDuration;
-use kube::Client;
+use jiff::{SignedDuration, Timestamp};
+use kube::{Client, api::ObjectMeta};
+use quick_cache::sync::Cache;
 
 use self::{
     application::Application,
     flux::Kustomization,
+    helm_release::HelmRelease,
     intent::{Deletion, Intent, SuccessorEvidence, ToolFinding},
     lists::Lists,
     sync_wait::{Awaited, SyncWait},
     tracker::{Instance, Tracker},
 };
-use super::dependencies::{key_of, watch_key};
+use super::{
+    dependencies::{key_of, watch_key},
+    watches::index::ObjectKey,
+};
 
-/// How long it is remembered whether an Application is readable.
+/// How long it is remembered whether an owner is readable.
 const READABLE_FOR: SignedDuration = SignedDuration::from_secs(60);
+const MAX_CACHED_RELEASES: usize = 1024;
 
 /// Asks the tools, and shares their answers between reconciles.
 pub(crate) struct GitOps {
     applications: Lists<Application>,
     kustomizations: Lists<Kustomization>,
+    helm_releases: Lists<HelmRelease>,
+    /// When each Helm release was last sought, and whether it was found, by its namespace and name.
+    stored_releases: Cache<(String, String), (Timestamp, bool)>,
 }
 
 impl Default for GitOps {
@@ -88,6 +102,8 @@ impl Default for GitOps {
                 "kustomizations",
                 Kustomization::decode,
             ),
+            helm_releases: Lists::new("helm.toolkit.fluxcd.io/v2", "helmreleases", HelmRelease::decode),
+            stored_releases: Cache::new(MAX_CACHED_RELEASES),
         }
     }
 }
@@ -129,17 +145,65 @@ impl GitOps {
                 Tracker::Application(_) => continue,
                 Tracker::Release(_) if tracker::is_adopted_from_helm(metadata) => continue,
                 Tracker::Kustomization(key) => flux::read(&self.kustomizations, client, &key, deletion).await,
-                Tracker::Release(key) => helm::read(client, &key, deletion).await,
+                Tracker::Release(key) => helm::read(&self.helm_releases, client, &key, deletion).await,
             });
         }
         findings
     }
 
-    /// Whether the operator can read this Application. Returns `None` if the request failed.
-    pub(crate) async fn can_read(&self, client: &Client, instance: &Instance) -> Option<bool> {
+    /// Whether a tool tracks the object, but the operator cannot read its owner. Returns `None` if a request failed.
+    pub(crate) async fn has_unreadable_owner(&self, client: &Client, metadata: &ObjectMeta) -> Option<bool> {
         let since = ashlar_clock::now() - READABLE_FOR;
-        let named = self.applications.named(client, &instance.name, since).await;
-        Some(named.ok()?.iter().any(|found| found.is_named_by(instance)))
+        if let Some(instance) = tracker::known_application(metadata) {
+            let named = self
+                .applications
+                .named(client, &instance.name, since)
+                .await
+                .ok()?;
+            return Some(!named.iter().any(|found| found.is_named_by(&instance)));
+        }
+
+        // An object that has moved to another tool can still name its former owner, so one readable owner is enough.
+        let mut is_tracked = false;
+        for tracker in tracker::trackers(metadata) {
+            let is_readable = match (tracker, tracker::helm_release(metadata)) {
+                (Tracker::Application(_), _) => continue,
+                (Tracker::Release(_), _) if tracker::is_adopted_from_helm(metadata) => continue,
+                (Tracker::Kustomization(key), _) => {
+                    let named = self.kustomizations.named(client, &key.name, since).await.ok()?;
+                    named.iter().any(|found| found.key == key)
+                }
+                (Tracker::Release(_), Some(key)) => {
+                    let named = self.helm_releases.named(client, &key.name, since).await.ok()?;
+                    named.iter().any(|found| found.key == key)
+                }
+                (Tracker::Release(key), None) => self.is_release_stored(client, &key, since).await?,
+            };
+            if is_readable {
+                return Some(false);
+            }
+            is_tracked = true;
+        }
+        Some(is_tracked)
+    }
+
+    async fn is_release_stored(
+        &self,
+        client: &Client,
+        release: &ObjectKey,
+        since: Timestamp,
+    ) -> Option<bool> {
+        let key = (release.namespace.clone(), release.name.clone());
+        if let Some((sought, is_stored)) = self.stored_releases.get(&key)
+            && sought >= since
+        {
+            return Some(is_stored);
+        }
+
+        let sought = ashlar_clock::now();
+        let is_stored = helm::is_stored(client, release).await?;
+        self.stored_releases.insert(key, (sought, is_stored));
+        Some(is_stored)
     }
 
     /// Finds out whether the Workspace and the sync of its Application wait for each other.

@@ -21,6 +21,8 @@ const FLUX_NAME: &str = "kustomize.toolkit.fluxcd.io/name";
 const FLUX_NAMESPACE: &str = "kustomize.toolkit.fluxcd.io/namespace";
 const HELM_NAME: &str = "meta.helm.sh/release-name";
 const HELM_NAMESPACE: &str = "meta.helm.sh/release-namespace";
+const HELM_RELEASE_NAME: &str = "helm.toolkit.fluxcd.io/name";
+const HELM_RELEASE_NAMESPACE: &str = "helm.toolkit.fluxcd.io/namespace";
 const TRACKING_KEYS: [&str; 7] = [
     TRACKING_ID,
     ARGO_INSTANCE,
@@ -69,16 +71,24 @@ impl fmt::Display for Instance {
 
 /// The trackers that the labels and annotations name, at most one for each tool.
 pub(crate) fn trackers(metadata: &ObjectMeta) -> Vec<Tracker> {
-    let owner = |kind, namespace, name| {
-        let valid = |key| value(metadata, key).filter(|text| is_name(text));
-        Some(ObjectKey::new(kind, valid(namespace)?, valid(name)?))
-    };
+    let owner = |kind, namespace, name| named_object(metadata, kind, namespace, name);
     let all = [
         application(metadata).map(Tracker::Application),
         owner("Kustomization", FLUX_NAMESPACE, FLUX_NAME).map(Tracker::Kustomization),
         owner("Helm release", HELM_NAMESPACE, HELM_NAME).map(Tracker::Release),
     ];
     all.into_iter().flatten().collect()
+}
+
+/// The Flux HelmRelease behind the object's Helm release.
+pub(super) fn helm_release(metadata: &ObjectMeta) -> Option<ObjectKey> {
+    named_object(metadata, "HelmRelease", HELM_RELEASE_NAMESPACE, HELM_RELEASE_NAME)
+}
+
+/// The object whose namespace and name are in the annotations or labels with these keys.
+fn named_object(metadata: &ObjectMeta, kind: &str, namespace: &str, name: &str) -> Option<ObjectKey> {
+    let valid = |key| value(metadata, key).filter(|text| is_name(text));
+    Some(ObjectKey::new(kind, valid(namespace)?, valid(name)?))
 }
 
 /// Whether any tool manages the object. Argo CD can be configured to track by a label with a custom key. No tracker is

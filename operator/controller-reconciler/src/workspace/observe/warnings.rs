@@ -34,8 +34,8 @@ pub(crate) struct WarningFacts<'a> {
     pub(crate) namespace: &'a str,
     /// Whether the need for an approval is enforced, so that an editor of the Workspace cannot remove it.
     pub(crate) is_gate_enforced: bool,
-    /// Whether a sync could destroy the resources without approval, because the operator cannot read the Argo CD
-    /// Application to recognize a rename or a move. `None` if that is unknown.
+    /// Whether a sync could destroy the resources without approval, because the operator cannot read the Workspace's
+    /// GitOps owner to recognize a rename or a move. `None` if that is unknown.
     pub(crate) is_exposed: Option<bool>,
     /// Whether an Argo CD Application tracks the Workspace.
     pub(crate) has_application: bool,
@@ -173,10 +173,11 @@ fn withheld_outputs(status: &WorkspaceStatus) -> impl Iterator<Item = String> {
 fn describe(warning: &LastingWarning) -> String {
     match warning {
         LastingWarning::UnreadableApplication => format!(
-            "The Argo CD Application of this Workspace is missing or unreadable, so a rename, a move or a \
-             forced sync can destroy its resources without approval. Set spec.deletionProtection to true, \
-             or let the operator list Applications (chart value gitops.read). To dismiss this warning, set \
-             the annotation {DISMISSED_WARNINGS} to {APPLICATION_UNREADABLE}."
+            "The Application, Kustomization or Helm release of this Workspace is missing or unreadable, so a \
+             rename, a move or a forced sync can destroy its resources without approval. Set \
+             spec.deletionProtection to true, or enable the chart value approvals.confirmDestroys or \
+             gitops.read. To dismiss this warning, set the annotation {DISMISSED_WARNINGS} to \
+             {APPLICATION_UNREADABLE}."
         ),
         LastingWarning::UnknownOutput(name) => {
             format!(

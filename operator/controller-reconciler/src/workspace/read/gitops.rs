@@ -47,7 +47,7 @@ const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
 /// The maximum age of the cached list of all Applications or Kustomizations when a destroy is confirmed.
 const MAX_CONFIRMATION_AGE: SignedDuration = SignedDuration::from_secs(60);
 
-/// The name under which the warning about an unreadable Application is dismissed.
+/// The name under which the warning about an unreadable owner is dismissed, whatever the owner's kind.
 pub(crate) const APPLICATION_UNREADABLE: &str = "ApplicationUnreadable";
 
 /// Why the tools are asked.
@@ -127,8 +127,8 @@ fn is_safeguarded(workspace: &Workspace) -> bool {
         && workspace.spec.approval.safeguards != Some(Safeguards::Disabled)
 }
 
-/// Whether a sync could destroy the resources without approval, because the operator cannot read the Argo CD
-/// Application. Returns `None` if the request failed.
+/// Whether a sync could destroy the resources without approval, because the operator cannot read the Workspace's
+/// owner. Returns `None` if the request failed.
 async fn is_exposed(context: &Context, workspace: &Workspace) -> Option<bool> {
     let spec = &workspace.spec;
     let destroys_unasked = is_safeguarded(workspace)
@@ -137,12 +137,10 @@ async fn is_exposed(context: &Context, workspace: &Workspace) -> Option<bool> {
     if !destroys_unasked || is_dismissed(workspace, APPLICATION_UNREADABLE) {
         return Some(false);
     }
-    let Some(instance) = tracker::known_application(&workspace.metadata) else {
-        return Some(false);
-    };
-
-    let is_readable = context.gitops.can_read(&context.client, &instance).await?;
-    Some(!is_readable)
+    context
+        .gitops
+        .has_unreadable_owner(&context.client, &workspace.metadata)
+        .await
 }
 
 /// Reads the Workspace's namespace, with the owners of the states that have already been moved out of it.

@@ -53,8 +53,8 @@ pub(crate) struct Neighbors {
     pub(crate) local: Vec<Workspace>,
     /// Why a GitOps tool has deleted the Workspace. `read::gitops` sets this field and the next.
     pub(crate) intent: Intent,
-    /// Whether a sync could destroy the resources without approval, because the operator cannot read the Argo CD
-    /// Application. `None` if that is unknown.
+    /// Whether a sync could destroy the resources without approval, because the operator cannot read the Workspace's
+    /// GitOps owner. `None` if that is unknown.
     pub(crate) is_exposed: Option<bool>,
 }
 

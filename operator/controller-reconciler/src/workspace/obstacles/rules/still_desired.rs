@@ -62,6 +62,7 @@ fn advise(observed: &Observation, evidence: &SuccessorEvidence, handover: &str) 
         SuccessorEvidence::ClaimedAgain => (resync, ""),
         SuccessorEvidence::NotCompared(_) => ("", "fix that error or "),
         SuccessorEvidence::MissingWorkspace(..)
+        | SuccessorEvidence::MayReinstall(_)
         | SuccessorEvidence::ClaimedNamespace(_)
         | SuccessorEvidence::Sibling(_)
         | SuccessorEvidence::Earlier => ("", ""),

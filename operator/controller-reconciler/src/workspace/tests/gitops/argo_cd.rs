@@ -169,6 +169,10 @@ async fn a_failed_application_counts_if_it_deploys_the_same_source_to_the_namesp
             DESTROYS,
         ),
         (json!({"spec": {"source": null, "sources": sources}}), waits),
+        (
+            json!({"spec": {"source": {"repoURL": "git@Git.test:All"}}}),
+            waits,
+        ),
         (json!({"spec": {"source": {"targetRevision": "v1"}}}), DESTROYS),
         (json!({"spec": {"destination": {"namespace": "other"}}}), DESTROYS),
         (json!({"status": null}), DESTROYS),
@@ -388,5 +392,51 @@ async fn a_digest_or_a_handover_ends_the_wait_in_a_terminating_namespace() {
         }
         fixture.reconcile().await;
         assert_eq!(fixture.run_kind(), Some(expected));
+    }
+}
+
+/// The patch for an Application that has hydrated the revision `dry` to `branch`, and has just compared the result.
+fn hydrated(branch: &str, dry: &str) -> Value {
+    let commit = format!("{branch}-{dry}");
+    let hydrator = json!({
+        "drySource": {"repoURL": "https://git.test/all.git", "targetRevision": "HEAD"},
+        "syncSource": {"targetBranch": branch},
+    });
+    json!({
+        "spec": {"source": null, "sourceHydrator": hydrator},
+        "status": {
+            "reconciledAt": seconds_ago(0), "sync": {"revision": commit},
+            "sourceHydrator": {"lastSuccessfulOperation": {"drySHA": dry, "hydratedSHA": commit}},
+        },
+    })
+}
+
+// Guards: guarantee no-object-is-orphaned-or-duplicated
+#[tokio::test]
+async fn a_destroy_waits_until_another_application_has_hydrated_and_compared_the_revision() {
+    let (waits, fails) = (
+        "until Application \"argocd/new\" has seen",
+        "\"argocd/new\" cannot compare",
+    );
+    let status = |status: Value| json!({"status": status});
+    let phase = |phase: &str| status(json!({"sourceHydrator": {"currentOperation": {"phase": phase}}}));
+    let pinned = json!({"spec": {"sourceHydrator": {"drySource": {"repoURL": "https://git.test/other"}}}});
+    for (dry, patch, expected) in [
+        ("a", json!({}), waits),
+        ("a", phase("Failed"), fails),
+        ("a", pinned, DESTROYS),
+        ("b", phase("Hydrating"), waits),
+        ("b", status(json!({"sync": {"revision": "new-a"}})), waits),
+        ("b", status(json!({"sync": {"status": "Unknown"}})), fails),
+        ("b", status(json!({"reconciledAt": seconds_ago(100)})), DESTROYS),
+    ] {
+        // The Application that pruned the Workspace has a hydrator too, or reads the dry source itself.
+        for own in [hydrated("old", "b"), json!({})] {
+            let fixture = removed().await;
+            fixture.api.patch(APPLICATION, &own);
+            put_application(&fixture, "new", &[], &hydrated("new", dry));
+            fixture.api.patch(NEW, &patch);
+            assert_contains(prune(&fixture).await, expected);
+        }
     }
 }
