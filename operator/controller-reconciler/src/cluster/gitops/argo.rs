@@ -238,14 +238,14 @@ fn has_default_state(name: &str, workspace: &Workspace) -> bool {
 /// Each Application polls its repository separately, so one commit can reach the next owner minutes after the prune.
 fn is_behind(other: &Application, own: &Application, deletion: &Deletion<'_>) -> bool {
     let mut shared = own.shared_sources(other);
+    // An ApplicationSet deletes `own` before `own` has seen the new revision, so the revisions show nothing. Instead,
+    // `other` is behind if its last comparison or hydration is no later than that deletion.
+    if let Some(deleted) = own.deleted_at {
+        return other.compared_at <= Some(deleted)
+            || shared.any(|(_, seen)| seen.awaits_hydration_after(deleted));
+    }
     if shared.any(|(current, seen)| seen.awaits_hydration(current.revision.as_deref())) {
         return true;
-    }
-
-    // An ApplicationSet deletes `own` before `own` has seen the new revision, so the revisions show nothing. Instead,
-    // `other` is behind if its last comparison is no later than that deletion.
-    if own.deleted_at.is_some() {
-        return other.compared_at <= own.deleted_at;
     }
 
     let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();

@@ -4,9 +4,10 @@
 //! *hydrated* branch. A commit to the dry source thus reaches the Application in two steps, and either can be late.
 
 use ashlar_controller_model::states::origin::repository;
+use jiff::Timestamp;
 use serde_json::Value;
 
-use super::json::{items, string, text};
+use super::json::{self, items, string, text};
 
 /// The default branch, whose name the status does not show.
 const HEAD: &str = "HEAD";
@@ -24,9 +25,11 @@ pub(super) struct Source {
 #[derive(Clone, Copy, PartialEq)]
 enum Role {
     Plain,
-    /// `is_delivered` says whether the latest hydration has ended, and the Application has compared its result.
     Dry {
+        /// Whether the latest hydration has ended, and the Application has compared its result.
         is_delivered: bool,
+        /// When the latest hydration began.
+        started: Option<Timestamp>,
     },
     Hydrated,
 }
@@ -60,6 +63,7 @@ impl Source {
         let is_delivered = hydration_phase(status) != Some("Hydrating")
             && text(compared).is_some()
             && last["hydratedSHA"] == *compared;
+        let started = json::time(&status["sourceHydrator"]["currentOperation"]["startedAt"]);
 
         let hydrated_url = match text(&hydrated["repoURL"]) {
             Some(_) => &hydrated["repoURL"],
@@ -69,7 +73,10 @@ impl Source {
             Self::new(
                 &dry["repoURL"],
                 &dry["targetRevision"],
-                Role::Dry { is_delivered },
+                Role::Dry {
+                    is_delivered,
+                    started,
+                },
                 &last["drySHA"],
             ),
             Self::new(hydrated_url, &hydrated["targetBranch"], Role::Hydrated, compared),
@@ -102,7 +109,12 @@ impl Source {
     /// comparison does not show that, because it reads only the hydrated branch.
     pub(super) fn awaits_hydration(&self, revision: Option<&str>) -> bool {
         let has_other_revision = revision.is_some() && self.revision.as_deref() != revision;
-        matches!(self.role, Role::Dry { is_delivered } if !is_delivered || has_other_revision)
+        matches!(self.role, Role::Dry { is_delivered, .. } if !is_delivered || has_other_revision)
+    }
+
+    /// Like [`Self::awaits_hydration`], for an unknown revision that existed at `time`.
+    pub(super) fn awaits_hydration_after(&self, time: Timestamp) -> bool {
+        matches!(self.role, Role::Dry { is_delivered, started } if !is_delivered || started <= Some(time))
     }
 }
 

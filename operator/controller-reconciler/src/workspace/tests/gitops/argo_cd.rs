@@ -420,11 +420,11 @@ async fn a_destroy_waits_until_another_application_has_hydrated_and_compared_the
     );
     let status = |status: Value| json!({"status": status});
     let phase = |phase: &str| status(json!({"sourceHydrator": {"currentOperation": {"phase": phase}}}));
-    let pinned = json!({"spec": {"sourceHydrator": {"drySource": {"repoURL": "https://git.test/other"}}}});
+    let unrelated = json!({"spec": {"sourceHydrator": {"drySource": {"repoURL": "https://git.test/other"}}}});
     for (dry, patch, expected) in [
         ("a", json!({}), waits),
         ("a", phase("Failed"), fails),
-        ("a", pinned, DESTROYS),
+        ("a", unrelated, DESTROYS),
         ("b", phase("Hydrating"), waits),
         ("b", status(json!({"sync": {"revision": "new-a"}})), waits),
         ("b", status(json!({"sync": {"status": "Unknown"}})), fails),
@@ -438,5 +438,19 @@ async fn a_destroy_waits_until_another_application_has_hydrated_and_compared_the
             fixture.api.patch(NEW, &patch);
             assert_contains(prune(&fixture).await, expected);
         }
+    }
+}
+
+#[tokio::test]
+async fn a_cascade_waits_for_an_application_that_has_not_hydrated_since() {
+    for (seconds, expected) in [(100, "until Application \"argocd/new\" has seen"), (10, DESTROYS)] {
+        let fixture = removed().await;
+        let mut deleted = cascade();
+        deleted["metadata"]["deletionTimestamp"] = seconds_ago(60);
+        fixture.api.patch(APPLICATION, &deleted);
+        let mut new = hydrated("new", "b");
+        new["status"]["sourceHydrator"]["currentOperation"] = json!({"startedAt": seconds_ago(seconds)});
+        put_application(&fixture, "new", &[], &new);
+        assert_contains(prune(&fixture).await, expected);
     }
 }
