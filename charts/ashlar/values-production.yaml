@@ -34,6 +34,8 @@ providers:
 approvals:
   # A plan with changes needs the approval of a user who is not its author. If an author is unknown, two users must approve.
   twoPerson: true
+  # Even without `twoPerson`, a destroy needs approval unless `mode: Destroy` declared it. A GitOps move then destroys nothing.
+  confirmDestroys: true
   # Records who edits each Workspace. It needs Kubernetes 1.36, or the MutatingAdmissionPolicy feature in 1.34 or 1.35.
   recordAuthor: true
   # List CI systems and shared accounts that are not ServiceAccounts. If one is missing, a person can make a change through

@@ -533,6 +533,9 @@ approvals:
   # Install a PlanPolicy that requires, for every plan with changes, a PlanApproval from a user who is not its author.
   # If an author is unknown, two users must approve.
   twoPerson: false
+  # Install a PlanPolicy that requires a PlanApproval before the deletion of a Workspace destroys resources, unless
+  # `mode: Destroy` declared that destroy. See docs/gitops.md.
+  confirmDestroys: false
   # Record the user who changes a Workspace in its `ashlar.dev/author` annotation, with a MutatingAdmissionPolicy. It needs
   # Kubernetes 1.36, or that feature enabled in 1.34 or 1.35.
   recordAuthor: false
@@ -546,9 +549,9 @@ clusterResources: true
 
 # Access to the objects of GitOps tools.
 gitops:
-  # Let the operator read Argo CD Applications and Flux Kustomizations in all namespaces, to distinguish the removal of
-  # a Workspace from a rename or a move. It needs `clusterResources` and `rbac.create`, and works without those tools.
-  # Applications can contain secrets in Helm values. See docs/reference/gitops-safeguards.md.
+  # Let the operator read Argo CD Applications, and Flux Kustomizations and HelmReleases, in all namespaces, to distinguish
+  # the removal of a Workspace from a rename or a move. It needs `clusterResources` and `rbac.create`, and works without those
+  # tools. Applications and HelmReleases can contain secrets in Helm values. See docs/reference/gitops-safeguards.md.
   read: true
 
 # When a namespace is deleted, keep its Secrets until its Workspaces are finalized, and move its states to the release's

@@ -17,6 +17,20 @@ namespaceSelector:
     - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
 {{- end }}
 
+{{- /*
+The annotations of the chart's PlanPolicies. Helm resolves every kind before it creates anything, so only a hook can use a CRD
+of the same revision. The ownership annotations let the next upgrade adopt the object. A permanent hook would be deleted and
+recreated by each upgrade, and plans could be applied in between.
+*/ -}}
+{{- define "ashlar.policyAnnotations" -}}
+{{- if and .Values.crds.install (not (.Capabilities.APIVersions.Has "ashlar.dev/v1alpha1/PlanPolicy")) -}}
+annotations:
+  helm.sh/hook: post-install,post-upgrade
+  meta.helm.sh/release-name: {{ .Release.Name | quote }}
+  meta.helm.sh/release-namespace: {{ .Release.Namespace | quote }}
+{{- end }}
+{{- end }}
+
 {{- /* A CEL expression: whether a PlanApproval is a restored copy. The operator applies the same test. */ -}}
 {{- define "ashlar.isCopy" -}}
 ({{ . }}.metadata.?labels[?'velero.io/restore-name'].hasValue() ||

@@ -10,16 +10,8 @@ metadata:
   name: {{ include "ashlar.clusterName" . }}-two-person
   labels:
     {{- include "ashlar.labels" . | nindent 4 }}
-  {{- if and .Values.crds.install (not (.Capabilities.APIVersions.Has "ashlar.dev/v1alpha1/PlanPolicy")) }}
-  {{- /*
-  Helm resolves every kind before it creates anything, so only a hook can use a CRD of the same revision. The ownership
-  annotations let the next upgrade adopt the object. A permanent hook would be deleted and recreated by each upgrade, and
-  plans could be applied in between.
-  */}}
-  annotations:
-    helm.sh/hook: post-install,post-upgrade
-    meta.helm.sh/release-name: {{ .Release.Name | quote }}
-    meta.helm.sh/release-namespace: {{ .Release.Namespace | quote }}
+  {{- with include "ashlar.policyAnnotations" . }}
+  {{- . | nindent 2 }}
   {{- end }}
 spec:
   {{- with .Values.watchNamespaces }}

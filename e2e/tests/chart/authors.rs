@@ -57,6 +57,10 @@ fn a_value_that_could_have_no_effect_is_an_error() {
             "set clusterResources to true",
         ),
         (
+            "approvals.confirmDestroys=true,clusterResources=false",
+            "set clusterResources to true",
+        ),
+        (
             "approvals.twoPerson=true,clusterResources=false",
             "set clusterResources to true",
         ),
@@ -89,10 +93,12 @@ fn the_policy_is_a_hook_only_while_the_release_installs_its_crd() -> Result<()> 
         (true, &[PLAN_POLICY][..], false),
         (false, &[][..], false),
     ] {
-        let values = format!("approvals.twoPerson=true,crds.install={installs_crds}");
-        let policy = find("PlanPolicy", &values, apis)?;
-        let hook = &policy["metadata"]["annotations"]["helm.sh/hook"];
-        assert_eq!(hook.is_string(), is_hook, "{values} {apis:?}");
+        for name in ["twoPerson", "confirmDestroys"] {
+            let values = format!("approvals.{name}=true,crds.install={installs_crds}");
+            let policy = find("PlanPolicy", &values, apis)?;
+            let hook = &policy["metadata"]["annotations"]["helm.sh/hook"];
+            assert_eq!(hook.is_string(), is_hook, "{values} {apis:?}");
+        }
     }
     Ok(())
 }

@@ -5,6 +5,7 @@ mod authors;
 mod binding;
 mod checks;
 mod complete_review;
+mod confirm_destroys;
 mod freshness;
 mod holds;
 pub(crate) mod late_approval;

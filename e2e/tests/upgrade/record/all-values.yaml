@@ -147,7 +147,7 @@ checks:
   imagePullSecrets: [{name: check-pull}]
   nodeSelector: {example.test/pool: checks}
   tolerations: [{key: checks, operator: Exists}]
-approvals: {restrictSpec: true, twoPerson: true, recordAuthor: false, automationUsers: [ci]}
+approvals: {restrictSpec: true, twoPerson: true, confirmDestroys: true, recordAuthor: false, automationUsers: [ci]}
 clusterResources: true
 protectNamespaces: true
 terminationGracePeriodSeconds: 900

@@ -1,6 +1,7 @@
 //! Workspaces that Argo CD, Flux or Helm tracks.
 
 mod argo_cd;
+mod confirmation;
 mod flux;
 mod handover;
 mod helm;
