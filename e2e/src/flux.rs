@@ -1,4 +1,4 @@
-//! Flux's controllers as processes, for the sources and Kustomizations of one namespace. They have the administrator's
+//! Flux's controllers as processes, for one namespace or for all. They have the administrator's
 //! permissions. CI does not build them, so only ignored tests may use them.
 //!
 //! They need a private control plane. Their CRDs, and the finalizers that remain when they stop, would affect other tests.
@@ -36,19 +36,40 @@ impl Flux {
     /// Installs the CRDs of the sources, and starts source-controller.
     pub fn start(namespace: &Namespace) -> Result<Self> {
         Ok(Self {
-            _controllers: vec![source_controller(namespace)?],
+            _controllers: vec![source_controller(namespace, Scope::Namespace)?],
         })
     }
 
     /// Like [`Self::start`], and also starts kustomize-controller.
     pub fn with_kustomize_controller(namespace: &Namespace) -> Result<Self> {
         Ok(Self {
-            _controllers: vec![source_controller(namespace)?, kustomize_controller(namespace)?],
+            _controllers: vec![
+                source_controller(namespace, Scope::Namespace)?,
+                kustomize_controller(namespace, Scope::Namespace)?,
+            ],
+        })
+    }
+
+    /// Starts source-controller, kustomize-controller and helm-controller for all namespaces.
+    pub fn with_all_controllers(namespace: &Namespace) -> Result<Self> {
+        Ok(Self {
+            _controllers: vec![
+                source_controller(namespace, Scope::Cluster)?,
+                kustomize_controller(namespace, Scope::Cluster)?,
+                helm_controller(namespace)?,
+            ],
         })
     }
 }
 
-fn source_controller(namespace: &Namespace) -> Result<Controller> {
+/// Which objects a controller watches.
+#[derive(Clone, Copy, PartialEq)]
+enum Scope {
+    Namespace,
+    Cluster,
+}
+
+fn source_controller(namespace: &Namespace, scope: Scope) -> Result<Controller> {
     namespace.bench.private_cluster()?;
     install_crds(namespace, &tool("ASHLAR_FLUX_DEFINITIONS")?)?;
     let directory = temporary_directory()?;
@@ -61,10 +82,10 @@ fn source_controller(namespace: &Namespace) -> Result<Controller> {
         .arg(format!("--storage-adv-addr={}", addresses[0]))
         .arg(format!("--metrics-addr={}", addresses[1]))
         .arg(format!("--health-addr={}", addresses[2]));
-    Controller::start("source-controller", command, namespace, directory)
+    Controller::start("source-controller", command, namespace, scope, directory)
 }
 
-fn kustomize_controller(namespace: &Namespace) -> Result<Controller> {
+fn kustomize_controller(namespace: &Namespace, scope: Scope) -> Result<Controller> {
     let tools = tools::build(&[Group::Kustomize])?;
     install_crds(namespace, tools.path("ASHLAR_KUSTOMIZE_DEFINITIONS")?)?;
     let mut command = Command::new(tools.path("ASHLAR_KUSTOMIZE_CONTROLLER")?);
@@ -78,7 +99,32 @@ fn kustomize_controller(namespace: &Namespace) -> Result<Controller> {
         // Otherwise an approval commit waits until the health check of the previous commit has timed out.
         "--feature-gates=CancelHealthCheckOnNewRevision=true",
     ]);
-    Controller::start("kustomize-controller", command, namespace, temporary_directory()?)
+    Controller::start(
+        "kustomize-controller",
+        command,
+        namespace,
+        scope,
+        temporary_directory()?,
+    )
+}
+
+fn helm_controller(namespace: &Namespace) -> Result<Controller> {
+    let tools = tools::build(&[Group::HelmController])?;
+    install_crds(namespace, tools.path("ASHLAR_HELM_CONTROLLER_DEFINITIONS")?)?;
+    let mut command = Command::new(tools.path("ASHLAR_HELM_CONTROLLER")?);
+    command.args([
+        "--metrics-addr=0",
+        "--health-addr=0",
+        "--concurrent=16",
+        "--requeue-dependency=5s",
+    ]);
+    Controller::start(
+        "helm-controller",
+        command,
+        namespace,
+        Scope::Cluster,
+        temporary_directory()?,
+    )
 }
 
 fn install_crds(namespace: &Namespace, definitions: &Path) -> Result<()> {
@@ -102,6 +148,7 @@ impl Controller {
         name: &'static str,
         mut command: Command,
         namespace: &Namespace,
+        scope: Scope,
         directory: TempDir,
     ) -> Result<Self> {
         let log = File::create(directory.path().join("log"))?;
@@ -111,7 +158,8 @@ impl Controller {
             .env("RUNTIME_NAMESPACE", &namespace.name)
             .env("HOME", directory.path())
             .env("TMPDIR", directory.path())
-            .args(["--watch-all-namespaces=false", "--events-addr="])
+            .arg(format!("--watch-all-namespaces={}", scope == Scope::Cluster))
+            .arg("--events-addr=")
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)

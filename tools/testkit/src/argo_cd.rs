@@ -29,6 +29,9 @@ pub const TOOLS: [Group; 3] = [Group::ArgoCd, Group::Helm, Group::Kube];
 const API_PORT: u16 = 8080;
 const REDIS_PORT: u16 = 6379;
 const GIT_PORT: u16 = 9418;
+/// It pushes the results of source hydrators, and needs no ServiceAccount.
+const COMMIT_SERVER: &str = "argocd-commit-server";
+const COMMIT_PORT: u16 = 8086;
 /// The kinds in Argo CD's manifests that only Pods need.
 const OMITTED_KINDS: [&str; 4] = ["Deployment", "NetworkPolicy", "Service", "StatefulSet"];
 
@@ -37,7 +40,7 @@ struct Component {
     name: &'static str,
     /// A port on which it listens once it has started.
     port: u16,
-    /// They replace every default that names a Service. No server listens for Dex or the commit server.
+    /// They replace every default that names a Service. No server listens for Dex.
     flags: &'static str,
 }
 
@@ -58,7 +61,7 @@ const COMPONENTS: [Component; 4] = [
         name: "argocd-application-controller",
         port: 8082,
         flags: "--redis=127.0.0.1:6379 --commit-server=127.0.0.1:8086 --repo-server=127.0.0.1:8081 \
-                --repo-server-plaintext",
+                --repo-server-plaintext --hydrator-enabled",
     },
     Component {
         name: "argocd-applicationset-controller",
@@ -97,9 +100,23 @@ impl ArgoCd {
         redis.args(["--bind", "127.0.0.1", "--save", "", "--appendonly", "no"]);
         argo_cd.serve(cluster, "redis", redis, REDIS_PORT)?;
         let mut git = argo_cd.command(&process::need("git", "serve the test repositories")?);
-        git.args(["daemon", "--listen=127.0.0.1", "--export-all"])
-            .arg(format!("--base-path={}", argo_cd.directory.join("git").display()));
+        git.args([
+            "daemon",
+            "--listen=127.0.0.1",
+            "--export-all",
+            "--enable=receive-pack",
+        ])
+        .arg(format!("--base-path={}", argo_cd.directory.join("git").display()));
         argo_cd.serve(cluster, "git-daemon", git, GIT_PORT)?;
+        let mut commit_server = argo_cd.command(&argo_cd.programs().join(COMMIT_SERVER));
+        commit_server
+            .args([
+                "--address=127.0.0.1",
+                "--metrics-address=127.0.0.1",
+                "--logformat=text",
+            ])
+            .env("ARGOCD_ASK_PASS_SOCK", argo_cd.directory.join("commit-askpass"));
+        argo_cd.serve(cluster, COMMIT_SERVER, commit_server, COMMIT_PORT)?;
         for component in &COMPONENTS {
             let command = argo_cd.component(cluster, component)?;
             argo_cd.serve(cluster, component.name, command, component.port)?;
@@ -154,6 +171,7 @@ impl ArgoCd {
         let components = COMPONENTS.map(|component| (component.name, "ASHLAR_ARGOCD"));
         let others = [
             ("argocd", "ASHLAR_ARGOCD"),
+            (COMMIT_SERVER, "ASHLAR_ARGOCD"),
             ("helm", "ASHLAR_HELM"),
             ("kubectl", "ASHLAR_KUBECTL"),
             ("kustomize", "ASHLAR_KUSTOMIZE"),

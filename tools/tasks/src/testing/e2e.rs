@@ -88,9 +88,13 @@ pub(crate) fn suite(targets: &str, filter: String) -> Suite {
 /// The ignored tests that match `filter`. It must exclude the node tests and the tests with Argo CD.
 pub(crate) fn ignored_suite(targets: &str, filter: String) -> Suite {
     let mut suite = suite(targets, filter);
-    suite
-        .tools
-        .extend([Group::Flux, Group::Kustomize, Group::Azurite, Group::FakeGcs]);
+    suite.tools.extend([
+        Group::Flux,
+        Group::Kustomize,
+        Group::HelmController,
+        Group::Azurite,
+        Group::FakeGcs,
+    ]);
     suite.runs_ignored = true;
     suite
 }

@@ -112,6 +112,20 @@ pub(super) const KUSTOMIZE: Module = Module {
     }],
 };
 
+/// The helm-controller of Flux.
+pub(super) const HELM_CONTROLLER: Module = Module {
+    name: "helm-controller",
+    directory: "tools/pinned/helm-controller",
+    sources: Sources::Pins,
+    flags: UNOPTIMIZED,
+    programs: &[plain("helm-controller", "github.com/fluxcd/helm-controller")],
+    copies: &[Copied {
+        module: "github.com/fluxcd/helm-controller",
+        path: "config/crd/bases",
+        name: "definitions",
+    }],
+};
+
 /// Argo CD. One program serves as every component, and as the CLI. go.mod repeats the `replace` directives of its module.
 pub(super) const ARGO_CD: Module = Module {
     name: "argocd",

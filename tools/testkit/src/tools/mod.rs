@@ -43,6 +43,8 @@ pub enum Group {
     Flux,
     /// Flux's kustomize-controller, with its CRD.
     Kustomize,
+    /// Flux's helm-controller, with its CRD.
+    HelmController,
     /// Argo CD, with its manifests, Redis and Kustomize.
     ArgoCd,
     /// A program that evaluates objects with kstatus and with the Lua scripts for Argo CD.
@@ -162,6 +164,11 @@ impl Group {
                 let entry = go::build(&go::KUSTOMIZE)?;
                 files.insert("ASHLAR_KUSTOMIZE_CONTROLLER", entry.join("kustomize-controller"));
                 files.insert("ASHLAR_KUSTOMIZE_DEFINITIONS", entry.join("definitions"));
+            }
+            Group::HelmController => {
+                let entry = go::build(&go::HELM_CONTROLLER)?;
+                files.insert("ASHLAR_HELM_CONTROLLER", entry.join("helm-controller"));
+                files.insert("ASHLAR_HELM_CONTROLLER_DEFINITIONS", entry.join("definitions"));
             }
             Group::ArgoCd => argo_cd(files)?,
             Group::Gitops => {

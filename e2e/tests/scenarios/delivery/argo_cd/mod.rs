@@ -7,8 +7,10 @@ mod accounts;
 mod actions;
 mod approvals;
 mod chart;
+mod confirmed;
 mod environments;
 mod forced;
+mod hydrated;
 mod moves;
 mod removals;
 mod renames;
@@ -82,6 +84,8 @@ fn renames_and_moves() -> Result<()> {
             moves::reverted_prune,
             moves::reverted_manual_prune,
             moves::with_replace,
+            hydrated::move_to_a_late_application,
+            hydrated::removal_with_a_late_application,
             renames::in_one_wave,
             renames::with_prune_last,
             renames::of_a_dependency_with_prune_last,
@@ -145,6 +149,25 @@ fn unreadable_applications() -> Result<()> {
             waits::replaced_dependency,
             renames::with_prune_last,
             warnings::exposed_workspace,
+        ],
+    )
+}
+
+#[test]
+#[ignore = "needs a build of Argo CD"]
+fn confirmed_destroys() -> Result<()> {
+    run(
+        Variant::ConfirmedDestroys,
+        cases![
+            confirmed::later_commit,
+            confirmed::new_owner,
+            confirmed::failing_owner,
+            confirmed::other_cluster_name,
+            confirmed::other_namespace_and_name,
+            confirmed::other_namespace_first,
+            confirmed::forced_sync,
+            confirmed::approved_prune,
+            confirmed::declared_destroy,
         ],
     )
 }

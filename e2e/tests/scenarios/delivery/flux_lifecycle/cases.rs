@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use ashlar_e2e::{condition, message, reason};
+use ashlar_e2e::{condition, eventually, message, reason};
 use serde_json::json;
 
 use super::tenant::{APP, Outputs, Tenant, items};
@@ -95,6 +95,25 @@ pub(crate) fn hand_over(owner: &dyn Owner, outputs: &Outputs) -> Result<()> {
     tenant.ensure_kept(outputs)?;
     owner.deploy(&[&tenant.app()?])?;
     tenant.namespace.wait_reason(APP, "NoChanges")?;
+    tenant.ensure_kept(outputs)
+}
+
+/// Runs the handover that the status names. The Workspace that exists after `deliver` continues with the state.
+pub(crate) fn continue_after_handover(
+    tenant: &Tenant,
+    outputs: &Outputs,
+    deliver: impl FnOnce() -> Result<()>,
+) -> Result<()> {
+    tenant.ensure_kept(outputs)?;
+    tenant.run(&tenant.wait_command("kubectl ashlar handover")?)?;
+    deliver()?;
+    eventually("a new Workspace has found no changes", || {
+        let workspace = tenant
+            .namespace
+            .get("workspaces.ashlar.dev", APP)?
+            .unwrap_or_default();
+        Ok(reason(&workspace, "Ready").as_deref() == Some("NoChanges"))
+    })?;
     tenant.ensure_kept(outputs)
 }
 

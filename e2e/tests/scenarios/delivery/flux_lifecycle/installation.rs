@@ -6,6 +6,7 @@ use std::{env, fs, thread};
 
 use anyhow::{Result, anyhow, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator};
+use ashlar_testkit::cluster::quota;
 
 use super::tenant::Tenant;
 
@@ -21,7 +22,13 @@ pub(crate) struct Installation<Case> {
 
 impl<Case: Copy + Sync> Installation<Case> {
     /// Creates a namespace for each named case, and starts an operator that watches them.
-    pub(crate) fn start(bench: &Bench, prefix: &str, all: &[(&'static str, Case)]) -> Result<Self> {
+    /// `more` are additional chart values.
+    pub(crate) fn start(
+        bench: &Bench,
+        prefix: &str,
+        more: &[&str],
+        all: &[(&'static str, Case)],
+    ) -> Result<Self> {
         let filter = env::var("ASHLAR_E2E_CASE").unwrap_or_default();
         let (mut cases, mut names, mut worlds) = (Vec::new(), Vec::new(), Vec::new());
         for &(name, case) in all.iter().filter(|(name, _)| name.contains(filter.as_str())) {
@@ -37,11 +44,12 @@ impl<Case: Copy + Sync> Installation<Case> {
             ));
         }
         ensure!(!cases.is_empty(), "ASHLAR_E2E_CASE matches no case: {filter}");
-        let values = [
+        let mut values = vec![
             format!("watchNamespaces={{{}}}", names.join(",")),
             format!("writableFolders={{{}}}", worlds.join(",")),
             "identity.serviceAccounts=optional".to_owned(),
         ];
+        values.extend(more.iter().copied().map(str::to_owned));
         let namespace = Namespace::with_values(bench, prefix, &values)?;
         Ok(Self {
             operator: Operator::start(&namespace, &[])?,
@@ -81,4 +89,17 @@ impl<Case: Copy + Sync> Installation<Case> {
             lines[lines.len().saturating_sub(LOG_LINES)..].join("\n")
         )
     }
+}
+
+/// Helm does not retry a conflict of quota admission when it stores a revision.
+pub(crate) fn remove_quota(namespace: &Namespace) -> Result<()> {
+    if !namespace.bench.is_strict() {
+        return Ok(());
+    }
+    let path = format!(
+        "/api/v1/namespaces/{}/resourcequotas/{}",
+        namespace.name,
+        quota::NAME
+    );
+    namespace.api().delete(&path)
 }

@@ -1,20 +1,23 @@
-//! Prunes, renames, moves and suspensions under Flux's source-controller and kustomize-controller.
+//! Prunes, renames, moves and suspensions under Flux's source-controller, kustomize-controller and helm-controller.
 //!
 //! The tests with Helm also use [`cases`], [`installation`] and [`tenant`].
 
 pub(crate) mod cases;
+mod confirmed;
+mod helm_release;
 pub(crate) mod installation;
 mod moves;
+mod reinstalls;
 mod repository;
 pub(crate) mod tenant;
 
 use anyhow::{Result, anyhow};
-use ashlar_e2e::{Bench, Flux, Hosts};
+use ashlar_e2e::{Bench, Flux, Hosts, Namespace};
 use serde_json::json;
 
 use self::{
     cases::Owner,
-    installation::Installation,
+    installation::{Installation, remove_quota},
     repository::{Kustomization, Repository},
     tenant::{APP, Outputs},
 };
@@ -82,10 +85,39 @@ const CASES: &[(&str, Case)] = &[
 #[test]
 #[ignore = "needs a build of Flux's kustomize-controller"]
 fn long_flux_applies_and_destroys_only_as_intended() -> Result<()> {
-    let installation = Installation::start(&Bench::private("flux")?, "flux-system", CASES)?;
+    run(Flux::with_kustomize_controller, &[], CASES)
+}
+
+/// The value lets the operator read Secrets in its own namespace, which here also has Flux's Helm releases.
+const PROTECT_NAMESPACES: &str = "protectNamespaces=true";
+
+#[test]
+#[ignore = "needs a build of Flux's helm-controller"]
+fn long_flux_reinstalls_without_a_destroy() -> Result<()> {
+    run(
+        Flux::with_all_controllers,
+        &[PROTECT_NAMESPACES],
+        reinstalls::CASES,
+    )
+}
+
+#[test]
+#[ignore = "needs a build of Flux's kustomize-controller and helm-controller"]
+fn long_flux_and_helm_moves_need_confirmation() -> Result<()> {
+    let values = [PROTECT_NAMESPACES, "approvals.confirmDestroys=true"];
+    run(Flux::with_all_controllers, &values, confirmed::CASES)
+}
+
+fn run(
+    start_flux: fn(&Namespace) -> Result<Flux>,
+    values: &[&str],
+    cases: &[(&'static str, Case)],
+) -> Result<()> {
+    let installation = Installation::start(&Bench::private("flux")?, "flux-system", values, cases)?;
     let hosts = Hosts::start()?;
     let namespace = &installation.namespace;
-    let _flux = Flux::with_kustomize_controller(namespace)?;
+    remove_quota(namespace)?;
+    let _flux = start_flux(namespace)?;
     let failures = installation.run(|tenant, case| {
         let repository = Repository::new(tenant, namespace, &hosts);
         case(&repository).map_err(|error| anyhow!("{error:#}\n{}", repository.describe().unwrap_or_default()))

@@ -18,7 +18,7 @@ const KUSTOMIZE_API: &str = "kustomize.toolkit.fluxcd.io/v1";
 
 pub(super) struct Repository<'a> {
     pub(super) tenant: &'a Tenant,
-    flux: &'a Namespace,
+    pub(super) flux: &'a Namespace,
     hosts: &'a Hosts,
     /// The ID of the latest commit. It is empty before the first one.
     head: RefCell<String>,
@@ -35,37 +35,72 @@ impl<'a> Repository<'a> {
     }
 
     /// Creates a Kustomization that prunes, with these additional fields in its spec. Call it before the first commit.
-    pub(super) fn add(&self, role: &str, mut spec: Value) -> Result<Kustomization<'_>> {
+    pub(super) fn add(&self, role: &str, spec: Value) -> Result<Kustomization<'_>> {
+        self.add_in(&self.flux.name, self.tenant.case, role, spec)
+    }
+
+    /// Like [`Self::add`], in any namespace, and with any GitRepository of Flux's namespace.
+    pub(super) fn add_in(
+        &self,
+        namespace: &str,
+        source: &str,
+        role: &str,
+        mut spec: Value,
+    ) -> Result<Kustomization<'_>> {
         let name = format!("{}-{role}", self.tenant.case);
-        spec["sourceRef"] = json!({"kind": "GitRepository", "name": self.tenant.case});
+        spec["sourceRef"] = json!({"kind": "GitRepository", "name": source, "namespace": self.flux.name});
         spec["path"] = json!(name);
         spec["targetNamespace"] = json!(self.tenant.namespace.name);
         spec["prune"] = json!(true);
         spec["interval"] = json!("1h");
         spec["retryInterval"] = json!("10s");
         let manifest = json!({"apiVersion": KUSTOMIZE_API, "kind": "Kustomization", "metadata": {"name": name}, "spec": spec});
-        self.flux.api().post(&self.kustomizations(), &manifest)?;
+        self.flux.api().post(&kustomizations(namespace), &manifest)?;
         let kustomization = Kustomization {
             repository: self,
+            namespace: namespace.to_owned(),
             name,
         };
         kustomization.stage(&[])?;
         Ok(kustomization)
     }
 
+    /// Sets a file of the next commit.
+    pub(super) fn write(&self, path: &str, text: &str) -> Result<()> {
+        self.hosts
+            .write(&format!("work/{}/{path}", self.tenant.case), text)
+    }
+
     /// Commits the staged manifests, even if none has changed, and makes source-controller fetch the commit.
     pub(super) fn commit(&self) -> Result<()> {
-        let (api, name, parent) = (self.flux.api(), self.tenant.case, self.head.take());
-        let head = self.hosts.commit(name, &[("parent.txt", &parent)])?;
-        self.head.replace(head.clone());
+        let head = self
+            .hosts
+            .commit(self.tenant.case, &[("parent.txt", &self.head())])?;
+        self.head.replace(head);
+        self.fetch(self.tenant.case)
+    }
+
+    pub(super) fn head(&self) -> String {
+        self.head.borrow().clone()
+    }
+
+    /// Makes the GitRepository with this name fetch the latest commit, and creates it if necessary.
+    pub(super) fn fetch(&self, name: &str) -> Result<()> {
+        let api = self.flux.api();
         let sources = format!("/apis/{SOURCE_API}/namespaces/{}/gitrepositories", self.flux.name);
-        if parent.is_empty() {
-            let url = format!("http://{}/git/{name}.git", self.hosts.address("http"));
+        let existing = api.get(&format!("{sources}?fieldSelector=metadata.name%3D{name}"))?;
+        if items(&existing["items"]).next().is_none() {
+            let url = format!(
+                "http://{}/git/{}.git",
+                self.hosts.address("http"),
+                self.tenant.case
+            );
             let spec = json!({"url": url, "ref": {"branch": "main"}, "interval": "1h"});
             let source = json!({"apiVersion": SOURCE_API, "kind": "GitRepository", "metadata": {"name": name}, "spec": spec});
             api.post(&sources, &source)
         } else {
-            let request = json!({"metadata": {"annotations": {"reconcile.fluxcd.io/requestedAt": head}}});
+            let request =
+                json!({"metadata": {"annotations": {"reconcile.fluxcd.io/requestedAt": self.head()}}});
             api.patch(&format!("{sources}/{name}"), &request)
         }
     }
@@ -79,7 +114,7 @@ impl<'a> Repository<'a> {
             self.head.borrow(),
             source["status"]
         )];
-        let all = api.get(&self.kustomizations())?;
+        let all = api.get(&kustomizations(&self.flux.name))?;
         for object in items(&all["items"]).filter(|object| object["spec"]["sourceRef"]["name"] == name) {
             lines.push(format!(
                 "Kustomization {}: {}",
@@ -88,32 +123,29 @@ impl<'a> Repository<'a> {
         }
         Ok(lines.join("\n"))
     }
+}
 
-    fn kustomizations(&self) -> String {
-        format!(
-            "/apis/{KUSTOMIZE_API}/namespaces/{}/kustomizations",
-            self.flux.name
-        )
-    }
+fn kustomizations(namespace: &str) -> String {
+    format!("/apis/{KUSTOMIZE_API}/namespaces/{namespace}/kustomizations")
 }
 
 pub(super) struct Kustomization<'a> {
     repository: &'a Repository<'a>,
+    namespace: String,
     name: String,
 }
 
 impl Kustomization<'_> {
     /// Sets the manifests that its directory has in the next commit.
     pub(super) fn stage(&self, manifests: &[&str]) -> Result<()> {
-        let path = format!("work/{}/{}/manifests.yaml", self.tenant().case, self.name);
+        let path = format!("{}/manifests.yaml", self.name);
         self.repository
-            .hosts
             .write(&path, &join_manifests(&self.name, manifests))
     }
 
     /// Waits until it has applied the latest commit, and pruned.
     pub(super) fn wait_applied(&self) -> Result<()> {
-        let head = self.repository.head.borrow().clone();
+        let head = self.repository.head();
         self.wait(&format!("has applied {head}"), |object| {
             let applied = object["status"]["lastAppliedRevision"]
                 .as_str()
@@ -153,7 +185,7 @@ impl Kustomization<'_> {
     }
 
     fn path(&self) -> String {
-        format!("{}/{}", self.repository.kustomizations(), self.name)
+        format!("{}/{}", kustomizations(&self.namespace), self.name)
     }
 }
 

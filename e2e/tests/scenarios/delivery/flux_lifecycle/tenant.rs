@@ -5,6 +5,7 @@ use std::os::unix::process::CommandExt as _;
 use anyhow::{Result, bail, ensure};
 use ashlar_e2e::{Namespace, condition, eventually, message, reason};
 use ashlar_testkit::process;
+use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
 use crate::{kiln, workspaces::unattended::pot};
@@ -15,6 +16,9 @@ pub(crate) const APP: &str = "app";
 const OUTPUTS: &str = "out";
 /// The ID of the pot. A pot that is destroyed and created again has another one.
 const POT: &str = "pot-app-1";
+
+/// Longer than the 30 seconds after which an ordinary prune is destroyed.
+const PAST_THE_DELAY: SignedDuration = SignedDuration::from_secs(40);
 
 pub(crate) struct Tenant {
     pub(crate) case: &'static str,
@@ -162,6 +166,14 @@ impl Tenant {
         })
     }
 
+    /// Waits until the Workspace [`is_unconfirmed`].
+    pub(crate) fn wait_unconfirmed(&self) -> Result<()> {
+        self.namespace
+            .wait(APP, "the destroy awaits its confirmation", |workspace| {
+                is_unconfirmed(workspace).then_some(())
+            })
+    }
+
     /// The pots, Workspaces and events, for the report of a failure.
     pub(crate) fn describe(&self) -> Result<String> {
         let (api, name) = (self.namespace.api(), &self.namespace.name);
@@ -188,6 +200,14 @@ impl Tenant {
         }
         Ok(lines.join("\n"))
     }
+}
+
+/// Whether the rule of `approvals.confirmDestroys` still stops the destroy, although the operator's own delay has ended.
+pub(crate) fn is_unconfirmed(workspace: &Value) -> bool {
+    let deleted_at = workspace["metadata"]["deletionTimestamp"].as_str();
+    let deleted_at = deleted_at.and_then(|text| text.parse::<Timestamp>().ok());
+    deleted_at.is_some_and(|time| time + PAST_THE_DELAY < Timestamp::now())
+        && reason(workspace, "AwaitingApproval").as_deref() == Some("PolicyRequiresApproval")
 }
 
 /// The elements of a list, which may be absent.

@@ -1,16 +1,14 @@
 //! Upgrades, rollbacks and uninstallations of Helm releases that contain a Workspace.
 
-mod release;
+pub(crate) mod release;
 
 use anyhow::{Result, anyhow, ensure};
 use ashlar_e2e::Bench;
-use ashlar_testkit::cluster::quota;
 
 use self::release::Release;
 use crate::delivery::flux_lifecycle::{
     cases::{self, Owner},
-    installation::Installation,
-    tenant::Tenant,
+    installation::{Installation, remove_quota},
 };
 
 /// Helm rejects a replacement together with server-side apply, which is its default.
@@ -60,28 +58,14 @@ const CASES: &[(&str, Case)] = &[
 // Guards: guarantee every-apply-passes-the-gate, guarantee no-object-is-orphaned-or-duplicated
 #[test]
 fn helm_applies_and_destroys_only_as_intended() -> Result<()> {
-    let installation = Installation::start(&Bench::open()?, "helm-system", CASES)?;
+    let installation = Installation::start(&Bench::open()?, "helm-system", &[], CASES)?;
     let failures = installation.run(|tenant, case| {
-        remove_quota(tenant)?;
+        remove_quota(&tenant.namespace)?;
         let release = Release::new(tenant, "platform");
         case(&release).map_err(|error| anyhow!("{error:#}\n{}", release.describe().unwrap_or_default()))
     });
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     Ok(())
-}
-
-/// Helm does not retry a conflict of quota admission when it stores a revision.
-fn remove_quota(tenant: &Tenant) -> Result<()> {
-    let namespace = &tenant.namespace;
-    if !namespace.bench.is_strict() {
-        return Ok(());
-    }
-    let path = format!(
-        "/api/v1/namespaces/{}/resourcequotas/{}",
-        namespace.name,
-        quota::NAME
-    );
-    namespace.api().delete(&path)
 }
 
 fn rollback(release: &Release) -> Result<()> {

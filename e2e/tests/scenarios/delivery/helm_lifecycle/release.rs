@@ -14,7 +14,7 @@ const CHART: &str = "apiVersion: v2\nname: infrastructure\nversion: 1.0.0\n";
 /// Most charts set this label, which Argo CD can also use for tracking.
 const METADATA: &str = "\nmetadata:\n  labels:\n    app.kubernetes.io/instance: {{ .Release.Name }}\n";
 
-pub(super) struct Release<'a> {
+pub(crate) struct Release<'a> {
     tenant: &'a Tenant,
     name: &'static str,
     /// Additional flags of `helm upgrade --install`, separated by spaces.
@@ -22,7 +22,7 @@ pub(super) struct Release<'a> {
 }
 
 impl<'a> Release<'a> {
-    pub(super) fn new(tenant: &'a Tenant, name: &'static str) -> Self {
+    pub(crate) fn new(tenant: &'a Tenant, name: &'static str) -> Self {
         Self {
             tenant,
             name,
@@ -35,7 +35,7 @@ impl<'a> Release<'a> {
     }
 
     /// Runs a command on this release. `arguments` are separated by spaces.
-    pub(super) fn run(&self, verb: &str, arguments: &str) -> Result<()> {
+    pub(crate) fn run(&self, verb: &str, arguments: &str) -> Result<()> {
         process::output(self.helm(verb).args(arguments.split_whitespace())).map(drop)
     }
 

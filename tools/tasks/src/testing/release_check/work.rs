@@ -108,7 +108,9 @@ impl Fixture {
             Self::NodeWithScanners => node_suite(filter, vec![Group::Clouds, Group::Scanners])?,
             Self::Flux => {
                 let mut suite = e2e::suite("--test scenarios", filter.to_owned());
-                suite.tools.extend([Group::Flux, Group::Kustomize]);
+                suite
+                    .tools
+                    .extend([Group::Flux, Group::Kustomize, Group::HelmController]);
                 suite.runs_ignored = true;
                 suite
             }

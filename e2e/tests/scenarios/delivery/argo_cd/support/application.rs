@@ -11,6 +11,7 @@ use super::{
 };
 
 pub(super) const APPLICATIONS: &str = "/apis/argoproj.io/v1alpha1/namespaces/argocd/applications";
+const HYDRATE: &str = "argocd.argoproj.io/hydrate";
 const REFRESH: &str = "argocd.argoproj.io/refresh";
 
 /// An Application whose source is the directory of the same name in the case's repository.
@@ -39,24 +40,60 @@ impl<'a> Application<'a> {
     /// Commits the manifests and creates the Application, to which `patch` is applied. `role` ends its name.
     pub(crate) fn create(case: &'a Case, role: &str, patch: Value, manifests: &[&Manifest]) -> Result<Self> {
         let application = Self::named(case, &format!("{}-{role}", case.namespace));
-        application.write(manifests);
+        application.post(patch, manifests)?;
+        application.refresh()?;
+        Ok(application)
+    }
+
+    /// Like [`Self::create`], for an Application whose source hydrator renders `main` to a branch of its own.
+    pub(crate) fn create_hydrated(case: &'a Case, role: &str, manifests: &[&Manifest]) -> Result<Self> {
+        let application = Self::named(case, &format!("{}-{role}", case.namespace));
+        let hydrator = json!({
+            "drySource": {"repoURL": case.repository_url, "targetRevision": "main", "path": application.name},
+            "syncSource": {"targetBranch": role, "path": "hydrated"},
+        });
+        application.post(
+            json!({"spec": {"source": null, "sourceHydrator": hydrator}}),
+            manifests,
+        )?;
+        application.hydrate()?;
+        Ok(application)
+    }
+
+    /// Announces the last commit to the hydrator, and waits until the Application has compared the result.
+    pub(crate) fn hydrate(&self) -> Result<()> {
+        let head = self.case.head()?;
+        let patch = json!({"metadata": {"annotations": {HYDRATE: "normal"}}});
+        self.case
+            .installation
+            .api
+            .patch(&format!("{APPLICATIONS}/{}", self.name), &patch)?;
+        self.wait("has hydrated the last commit", |application| {
+            Ok(application["status"]["sourceHydrator"]["lastSuccessfulOperation"]["drySHA"] == head)
+        })?;
+        let application = self.get()?;
+        let hydrated = &application["status"]["sourceHydrator"]["lastSuccessfulOperation"]["hydratedSHA"];
+        self.refresh_until("has compared the hydrated commit", |sync| {
+            sync["revision"] == *hydrated
+        })
+    }
+
+    fn post(&self, patch: Value, manifests: &[&Manifest]) -> Result<()> {
+        let case = self.case;
+        self.write(manifests);
         case.commit()?;
         let object = Manifest(json!({
             "apiVersion": "argoproj.io/v1alpha1",
             "kind": "Application",
-            "metadata": {"name": application.name},
+            "metadata": {"name": self.name},
             "spec": {
                 "project": "default",
-                "source": {"repoURL": case.repository_url, "targetRevision": "main", "path": application.name},
+                "source": {"repoURL": case.repository_url, "targetRevision": "main", "path": self.name},
                 "destination": {"server": "https://kubernetes.default.svc", "namespace": case.namespace},
                 "syncPolicy": {"automated": {"prune": true, "selfHeal": true, "allowEmpty": true}},
             },
         }));
-        case.installation
-            .api
-            .post(APPLICATIONS, &object.patched(patch).0)?;
-        application.refresh()?;
-        Ok(application)
+        case.installation.api.post(APPLICATIONS, &object.patched(patch).0)
     }
 
     /// Creates the case's main Application, and waits until its Workspaces are ready.

@@ -27,6 +27,8 @@ pub(crate) enum Variant {
     Plain,
     /// The chart does not let the operator read Applications.
     UnreadableApplications,
+    /// Like `UnreadableApplications`, with `approvals.confirmDestroys`. No move is then stopped by an Application's status.
+    ConfirmedDestroys,
     /// Argo CD tracks objects by a label, and not by its annotation.
     LabelTracking,
     /// The case installs the chart and starts the operator. Argo CD sees the CRDs before they are established.
@@ -69,8 +71,14 @@ impl Installation {
         let mut values = kiln::chart_values(&tools, &worlds)?.to_vec();
         values.push("identity.serviceAccounts=optional".to_owned());
         values.push("log.filter=info\\,ashlar_controller=debug".to_owned());
-        if variant == Variant::UnreadableApplications {
+        if matches!(
+            variant,
+            Variant::UnreadableApplications | Variant::ConfirmedDestroys
+        ) {
             values.push("gitops.read=false".to_owned());
+        }
+        if variant == Variant::ConfirmedDestroys {
+            values.push("approvals.confirmDestroys=true".to_owned());
         }
         let release = Release {
             helm: tools.path("ASHLAR_HELM")?.to_owned(),
