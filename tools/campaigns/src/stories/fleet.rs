@@ -20,6 +20,9 @@ mod situation;
 mod stage;
 mod weights;
 
+use serde_json::json;
+
+use super::api::POLICIES;
 use super::family::Definition;
 use super::{driver, line, verdict};
 use event::Event;
@@ -28,9 +31,21 @@ use stage::Stage;
 pub(super) const DEFINITION: Definition = Definition {
     header: Some("fleet"),
     events: 25,
-    chart_values: &["jobs.mode=optional", "identity.serviceAccounts=optional"],
+    chart_values: &[
+        "jobs.mode=optional",
+        "identity.serviceAccounts=optional",
+        "approvals.confirmDestroys=true",
+    ],
     needs_controller_manager: true,
-    prepare: |environment| argo::install(environment),
+    prepare: |environment| {
+        let selector = json!({"matchLabels": {manifest::CONFIRM_LABEL: "true"}});
+        let policy = format!("{POLICIES}/ashlar-confirm-destroys");
+        environment
+            .testbed
+            .api
+            .patch(&policy, &json!({"spec": {"namespaceSelector": selector}}))?;
+        argo::install(environment)
+    },
     kinds: line::kinds::<Event>,
     validate: line::validate::<Event>,
     promises: || verdict::promises(&judge::RULES),

@@ -102,6 +102,10 @@ impl Situation {
                 require(self.can_edit(stack) && !now.is_managed(stack))?;
                 next.stacks.get_mut(stack)?.is_in_destroy_mode = false;
             }
+            Event::ConfirmDestroys => {
+                require(has_namespace && !now.confirms_destroys)?;
+                next.confirms_destroys = true;
+            }
             Event::Recreate { stack, new_name } => {
                 require(self.is_open() && self.workspaces_of(stack).is_empty())?;
                 require(now.stacks.get(stack)?.life == Life::Deleted)?;
@@ -213,6 +217,8 @@ impl Situation {
         let now = &self.setup;
         require(now.namespace == Namespace::Original && self.is_open() && !self.workspaces.is_empty())?;
         require(now.declared().all(|(name, _)| self.can_edit(name)))?;
+        // A stopped operator cannot update its prediction, and no PlanApproval can be created in a terminating namespace.
+        require(!(now.confirms_destroys && now.is_operator_down))?;
         next.namespace = Namespace::Deleted;
         for stack in next.stacks.values_mut() {
             stack.is_state_moved = true;
@@ -225,7 +231,8 @@ impl Situation {
 
     /// The stacks that cannot return are removed from Git.
     fn create_namespace(&self, next: &mut Setup) {
-        next.namespace = Namespace::Recreated;
+        // The new namespace lacks the label that the policy selects.
+        (next.namespace, next.confirms_destroys) = (Namespace::Recreated, false);
         apply_inputs(next);
         let evicted = self
             .setup

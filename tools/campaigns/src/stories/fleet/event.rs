@@ -77,6 +77,8 @@ pub(super) enum Event {
     Manage {
         stack: String,
     },
+    /// Put the namespace under the PlanPolicy of the chart value `approvals.confirmDestroys`.
+    ConfirmDestroys,
     /// Create the Workspace of a deleted stack again.
     Recreate {
         stack: String,

@@ -3,6 +3,7 @@
 //! The provider's log and objects show which objects exist and use each other. A status is evidence only against the
 //! operator: it shows that a Workspace is still waiting, or that the operator has had the opportunity to act.
 
+mod confirmation;
 mod convergence;
 mod deletion;
 mod inventory;
@@ -24,7 +25,7 @@ pub(super) use minimal::minimal_plans;
 
 type Check = fn(&History, &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 13] = [
+pub(super) const RULES: [Rule<Check>; 14] = [
     (1, "Every change is intended", usage::check_intent),
     (2, "Every apply passes the gate", suspension::check),
     (11, "Ordinary work needs no approval", sync::check_prunes),
@@ -38,6 +39,7 @@ pub(super) const RULES: [Rule<Check>; 13] = [
     (30, "Ashlar explains a blocked sync", sync::check),
     (31, "Outputs last as long as the resources", outputs::check),
     (33, "A minimal plan hides nothing", minimal::check),
+    (39, "An undeclared destroy needs approval", confirmation::check),
 ];
 
 /// Returns a verdict for each of [`RULES`].

@@ -20,6 +20,8 @@ const VARIABLES: [&str; 2] = ["first", "second"];
 pub(super) const SYNC_WAVE: &str = "argocd.argoproj.io/sync-wave";
 /// The label of the output Secrets and ConfigMaps.
 pub(super) const OUTPUTS_LABEL: &str = "example.test/outputs";
+/// The chart's PlanPolicy for destroys covers the namespaces in which this label is `true`.
+pub(super) const CONFIRM_LABEL: &str = "example.test/confirm-destroys";
 
 /// The locations that differ between stories.
 pub(super) struct Site {

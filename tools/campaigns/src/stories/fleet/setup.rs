@@ -15,6 +15,8 @@ pub(super) struct Setup {
     pub(super) pruned: BTreeSet<Input>,
     pub(super) namespace: Namespace,
     pub(super) is_operator_down: bool,
+    /// A destroy needs approval unless `Destroy` mode declared it.
+    pub(super) confirms_destroys: bool,
     /// A backup exists, and has the current specs and objects.
     pub(super) has_backup: bool,
     /// The Workspaces were restored, but not their states.

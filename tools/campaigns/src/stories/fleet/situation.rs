@@ -191,7 +191,8 @@ impl Situation {
             self.current(other).is_none()
                 && (stack.life == Life::Declared || (self.objects.contains(other) && !stack.has_been_ready))
         });
-        self.setup.argo.is_some() && !self.setup.stacks[name].options.manual && !is_ambiguous
+        let is_automatic = !self.setup.stacks[name].options.manual && !self.setup.confirms_destroys;
+        self.setup.argo.is_some() && is_automatic && !is_ambiguous
     }
 
     /// A Workspace that is not ready or not in sync may not have applied the removal of a dependency yet.

@@ -172,7 +172,7 @@ impl<'a> Stage<'a> {
     /// Whether the operator must receive a write for the event. Argo CD and the plugin wait for their own writes.
     fn reaches_operator(&self, event: &Event) -> bool {
         match event {
-            Event::Commit { .. } | Event::Backup => false,
+            Event::Commit { .. } | Event::Backup | Event::ConfirmDestroys => false,
             Event::MinimalRefresh if self.now.setup.declared().next().is_none() => false,
             Event::Reconcile { .. }
             | Event::Poll { .. }

@@ -85,6 +85,7 @@ impl generator::Weights for Weights {
             (Order, 8, "replace USED NEW"),
             (Order, 3, "destroy SOME"),
             (Work, 3, "manage STACK"),
+            (Work, 3, "confirm-destroys"),
 
             (Work, 3 + when(is_pruned, 30) + when(is_rotated, 10), "delete SOME"),
             (Order, 3, "delete USED"),

@@ -21,7 +21,12 @@ impl Situation {
         }
         let is_delivered = self.is_delivered();
         match event {
-            Event::Argo(_) | Event::Approve { .. } | Event::Retry | Event::Stop | Event::Start => true,
+            Event::Argo(_)
+            | Event::Approve { .. }
+            | Event::Retry
+            | Event::Stop
+            | Event::Start
+            | Event::ConfirmDestroys => true,
             Event::Add { .. }
             | Event::Use { .. }
             | Event::Commit { .. }

@@ -10,6 +10,7 @@ use serde_json::json;
 use super::Stage;
 use crate::stories::api::{CHECK_SOURCE, REQUESTED_AT, has_status, object};
 use crate::stories::fleet::event::Event;
+use crate::stories::fleet::manifest::CONFIRM_LABEL;
 use crate::stories::fleet::setup::{Life, Namespace};
 use crate::stories::fleet::situation::Workspace;
 use crate::stories::operator::STEP_TIMEOUT;
@@ -42,6 +43,10 @@ impl Stage<'_> {
                 if stack.life != Life::Declared {
                     self.patch_workspace(&stack.workspace, &json!({"spec": {"deletionPolicy": "Retain"}}))?;
                 }
+            }
+            Event::ConfirmDestroys => {
+                let patch = json!({"metadata": {"labels": {CONFIRM_LABEL: "true"}}});
+                self.api.patch(&self.namespace(), &patch)?;
             }
             Event::Argo(event) => return self.request_argo(event),
             Event::Adopt { stack } => return self.adopt(stack),
