@@ -1,6 +1,6 @@
 //! Counts the PlanApprovals of one plan.
 //!
-//! The reconciler calls [`tally`] to find out whether a plan has the approvals that it needs, and whether a user
+//! The reconciler calls [`tally_with_extra_approvers`] to find out whether a plan has the approvals that it needs, and whether a user
 //! rejected it. A PlanApproval can be an approval or a rejection, so it is called a *review* here.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -64,14 +64,35 @@ pub struct Tally {
 /// Counts the `reviews` against each of the `requirements` separately. Only a user's latest decision counts.
 ///
 /// An unverified approval never counts. An unverified rejection does, because ignoring it could cause an apply.
+///
+/// If an author is unknown, a requirement with `excludeAuthor` needs an *extra approval*, because one of the approvers
+/// may be that author. This function lets no known author give it.
 pub fn tally(
     reviews: &[Review],
     requirements: &[ApprovalRequirement],
     authors: &Authors,
     now: Timestamp,
 ) -> Tally {
+    tally_with_extra_approvers(reviews, requirements, authors, &BTreeSet::new(), now)
+}
+
+/// Like [`tally`], but one of the known authors in `extra_approvers` may give the extra approval.
+///
+/// A requirement for N approvals is then met by N + 1 users, so the change of each author has N other approvers. That
+/// holds only if each username is one person. Do not list an account that an author can also use.
+pub fn tally_with_extra_approvers(
+    reviews: &[Review],
+    requirements: &[ApprovalRequirement],
+    authors: &Authors,
+    extra_approvers: &BTreeSet<String>,
+    now: Timestamp,
+) -> Tally {
     let mut tally = Tally::default();
     let mut counts = vec![0; requirements.len()];
+    let exclusions: Vec<_> = requirements
+        .iter()
+        .map(|requirement| Exclusion::new(reviews, requirement, authors, extra_approvers, now))
+        .collect();
 
     for review in latest_by_user(reviews) {
         if is_rejection(review) {
@@ -81,8 +102,8 @@ pub fn tally(
 
         let mut is_counted = false;
         let mut first_objection = None;
-        for (requirement, count) in requirements.iter().zip(&mut counts) {
-            match check(review, requirement, authors, now) {
+        for ((requirement, exclusion), count) in requirements.iter().zip(&exclusions).zip(&mut counts) {
+            match check(review, requirement, exclusion, now) {
                 Ok(expiry) => {
                     *count += 1;
                     is_counted = true;
@@ -106,8 +127,7 @@ pub fn tally(
     }
 
     for (index, (requirement, present)) in requirements.iter().zip(counts).enumerate() {
-        // If not all authors are known, one of the approvers may be an author, so one more approval is needed.
-        let extra = usize::from(requirement.exclude_author && !authors.complete);
+        let extra = usize::from(needs_extra_approval(requirement, authors));
         let needed = usize::try_from(requirement.count).unwrap_or(0).max(1) + extra;
         if present < needed {
             tally.shortfalls.push(Shortfall {
@@ -118,6 +138,50 @@ pub fn tally(
         }
     }
     tally
+}
+
+fn needs_extra_approval(requirement: &ApprovalRequirement, authors: &Authors) -> bool {
+    requirement.exclude_author && !authors.complete
+}
+
+/// The known authors whose approvals do not count towards one requirement.
+#[derive(Default)]
+struct Exclusion<'a> {
+    users: BTreeSet<&'a String>,
+    /// Whether another known author has given the extra approval.
+    is_extra_given: bool,
+}
+
+impl<'a> Exclusion<'a> {
+    /// The earliest valid approval of an extra approver counts, so a later one does not displace it.
+    fn new(
+        reviews: &[Review],
+        requirement: &ApprovalRequirement,
+        authors: &'a Authors,
+        extra_approvers: &BTreeSet<String>,
+        now: Timestamp,
+    ) -> Self {
+        if !requirement.exclude_author {
+            return Self::default();
+        }
+
+        let can_be_extra = |review: &&Review| {
+            needs_extra_approval(requirement, authors)
+                && extra_approvers.contains(&review.spec.approver)
+                && !is_rejection(review)
+                && check(review, requirement, &Self::default(), now).is_ok()
+        };
+        let extra = latest_by_user(reviews)
+            .filter(can_be_extra)
+            .min_by_key(|review| review.created);
+
+        let mut users: BTreeSet<_> = authors.known.iter().collect();
+        let is_extra_given = extra.is_some_and(|review| users.remove(&review.spec.approver));
+        Self {
+            users,
+            is_extra_given,
+        }
+    }
 }
 
 fn is_rejection(review: &Review) -> bool {
@@ -145,14 +209,18 @@ fn latest_by_user(reviews: &[Review]) -> impl Iterator<Item = &Review> {
 fn check(
     review: &Review,
     requirement: &ApprovalRequirement,
-    authors: &Authors,
+    exclusion: &Exclusion<'_>,
     now: Timestamp,
 ) -> Result<Option<Timestamp>, String> {
     if let Some(cause) = &review.unverified {
         return Err(cause.clone());
     }
-    if requirement.exclude_author && authors.known.contains(&review.spec.approver) {
-        return Err("the approver is an author of the change".to_owned());
+    if exclusion.users.contains(&review.spec.approver) {
+        let mut cause = "the approver is an author of the change".to_owned();
+        if exclusion.is_extra_given {
+            cause += ", and another author has approved it";
+        }
+        return Err(cause);
     }
 
     let groups = &requirement.groups;
@@ -283,6 +351,66 @@ mod tests {
                 .shortfalls
                 .is_empty()
         );
+    }
+
+    /// Alice, Dave and `ci` are known authors, and `ci` is no person. Returns the users whose approvals count, and
+    /// whether they meet the requirement.
+    fn counted(script: &str, mut requirement: Value, complete: bool) -> (String, bool) {
+        requirement["excludeAuthor"] = json!(true);
+        let users = |names: &str| names.split(' ').map(str::to_owned).collect();
+        let authors = Authors {
+            known: users("alice dave ci"),
+            complete,
+        };
+        let tally = tally_with_extra_approvers(
+            &reviews(script),
+            &[serde_json::from_value(requirement).unwrap()],
+            &authors,
+            &users("alice dave"),
+            Timestamp::from_second(10).unwrap(),
+        );
+        let names = Vec::from_iter(tally.approvers.into_iter().map(|approver| approver.username));
+        (names.join(" "), tally.shortfalls.is_empty())
+    }
+
+    // Guards: guarantee an-apply-matches-its-review
+    #[test]
+    fn a_known_author_gives_only_the_extra_approval() {
+        for (script, requirement, complete, users, is_met) in [
+            ("alice bob", json!({}), false, "alice bob", true),
+            ("alice alice", json!({}), false, "alice", false),
+            ("bob", json!({}), false, "bob", false),
+            ("dave alice", json!({}), false, "dave", false),
+            ("ci bob", json!({}), false, "bob", false),
+            ("alice", json!({}), true, "", false),
+            ("alice bob", json!({"count": 2}), true, "bob", false),
+            ("alice dave bob", json!({"count": 2}), false, "alice bob", false),
+            (
+                "alice bob carol",
+                json!({"count": 2}),
+                false,
+                "alice bob carol",
+                true,
+            ),
+            // An approval that does not count leaves the extra one to the next author.
+            ("?alice dave bob", json!({}), false, "bob dave", true),
+            ("-alice dave", json!({}), false, "dave", false),
+            (
+                "alice dave bob",
+                json!({"expireAfter": "10s"}),
+                false,
+                "bob dave",
+                true,
+            ),
+            ("alice bob", json!({"groups": ["sre"]}), false, "bob", false),
+        ] {
+            let found = counted(script, requirement.clone(), complete);
+            assert_eq!(
+                found,
+                (users.to_owned(), is_met),
+                "{script} {requirement} {complete}"
+            );
+        }
     }
 
     #[test]

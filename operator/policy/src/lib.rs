@@ -3,7 +3,7 @@
 //! - [`Rules`] holds the CEL rules of the PlanPolicies that [`cover`](covers) a Workspace, and its `autoWhen` expressions.
 //!   It evaluates them for a plan in the JSON format of `terraform show -json`, and finds probable mistakes in them.
 //! - [`may_match_destroy`] predicts whether a rule can match a destroy that is not planned yet.
-//! - [`tally`] counts PlanApprovals against approval requirements.
+//! - [`tally`] and [`tally_with_extra_approvers`] count PlanApprovals against approval requirements.
 //! - [`closure`] checks apply windows.
 //!
 //! # Modules
@@ -34,7 +34,7 @@ mod selector;
 mod source;
 mod windows;
 
-pub use approvals::{Authors, Review, Shortfall, Tally, tally};
+pub use approvals::{Authors, Review, Shortfall, Tally, tally, tally_with_extra_approvers};
 pub use destroy::may_match_destroy;
 pub use expression::NameKind;
 pub use names::{RuleName, matches_any};

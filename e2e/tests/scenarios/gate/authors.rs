@@ -129,6 +129,9 @@ fn every_change_needs_a_second_person() -> Result<()> {
     flux.kubectl(SYNC, &manifest(2, None))?;
     let second = team.namespace.pending(APP, &first)?;
     author.approve(&second)?;
+    // The author could also commit a PlanApproval, so the controller cannot give the extra approval.
+    team.grant(FLUX, "approver")?;
+    assert_fails(flux.approve(&second), "the approver is an author of the change");
     team.wait_held("has 1 of 2 approvals", 1)?;
     bob.approve(&second)?;
     team.wait_applied(2)?;

@@ -79,7 +79,8 @@ pub struct ApprovalRequirement {
     #[x_kube(validation = rules::duration("1s"))]
     pub expire_after: Option<String>,
     /// If true, approvals from the authors of the change do not count. Authors identify themselves in the Workspace's
-    /// `ashlar.dev/author` annotation. If an author is unknown, one more approval is needed. Defaults to false.
+    /// `ashlar.dev/author` annotation. If an author is unknown, one more approval is needed, which a known
+    /// author may give. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub exclude_author: bool,
 }

@@ -81,7 +81,7 @@ pub struct ApprovalProgress {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub groups: Vec<String>,
-    /// Authors of the change, if their approvals do not count.
+    /// Authors of the change whose approvals would not count now.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub excluded_users: Vec<String>,
 }

@@ -6,11 +6,13 @@
 //!
 //! The list is *incomplete* if an author is unknown, for example because the spec was edited twice between two
 //! reconciles. An approval requirement with `excludeAuthor` then needs one more approval, because one approver could be
-//! the unknown author.
+//! the unknown author. A known author may give that *extra approval*, so that two people suffice.
+
+use std::collections::BTreeSet;
 
 use ashlar_api::{
-    AUTHOR, AUTHOR_TYPE, Approval, AuthorshipStatus, Mode, PlanKind, Standing, Workspace, WorkspaceSpec,
-    WorkspaceStatus,
+    AUTHOR, AUTHOR_TYPE, Approval, ApprovalRequirement, AuthorshipStatus, Mode, PlanKind, Standing,
+    Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::{
     run::request::plan_kind,
@@ -20,14 +22,16 @@ use ashlar_controller_model::{
         state_record::{MAX_REQUESTERS, StateRecord, add_requester},
     },
 };
-use ashlar_policy::{Authors, matches_any};
+use ashlar_policy::{Authors, Review, Tally, matches_any, tally_with_extra_approvers};
 use ashlar_store::kube::WorkspaceKeys;
+use jiff::Timestamp;
 use kube::ResourceExt;
 use serde_json::json;
 
 /// The size limit of `status.authorship.authors`.
 const MAX_AUTHORS: usize = 32;
 const MAX_USERNAME_CHARS: usize = 512;
+const SERVICE_ACCOUNT_PREFIX: &str = "system:serviceaccount:";
 
 /// The next value of `status.authorship`. `inputs` is the current input digest, or `None` if the inputs were
 /// not read.
@@ -110,10 +114,39 @@ pub(crate) fn track_requesters(
 }
 
 /// Who wrote a pending plan.
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Authorship {
     pub(crate) authors: Authors,
+    /// The known authors who may give the extra approval. An automated account may not, because the unknown author
+    /// could approve once through that account, and once under their own name.
+    pub(crate) extra_approvers: BTreeSet<String>,
     /// Whether the Workspace records its authors.
     pub(crate) is_recorded: bool,
+}
+
+impl Authorship {
+    fn new(workspace: &Workspace, authors: Authors, automation_users: &[String], is_recorded: bool) -> Self {
+        let is_person = |user: &&String| {
+            let is_marked = is_automation(workspace) && author(workspace) == Some(*user);
+            !is_marked && !user.starts_with(SERVICE_ACCOUNT_PREFIX) && !matches_any(automation_users, user)
+        };
+        let people = authors.known.iter().filter(is_person);
+        Self {
+            extra_approvers: people.filter(|_| !authors.complete).cloned().collect(),
+            authors,
+            is_recorded,
+        }
+    }
+
+    /// Counts the `reviews` of a plan with these authors.
+    pub(crate) fn tally(
+        &self,
+        reviews: &[Review],
+        requirements: &[ApprovalRequirement],
+        now: Timestamp,
+    ) -> Tally {
+        tally_with_extra_approvers(reviews, requirements, &self.authors, &self.extra_approvers, now)
+    }
 }
 
 /// The authorship of the Workspace's own pending plan.
@@ -122,22 +155,22 @@ pub(crate) fn of_own_plan(
     status: &WorkspaceStatus,
     automation_users: &[String],
 ) -> Authorship {
-    Authorship {
-        authors: authors(workspace, status, automation_users),
-        is_recorded: status.authorship.is_some(),
-    }
+    let authors = authors(workspace, status, automation_users);
+    Authorship::new(workspace, authors, automation_users, status.authorship.is_some())
 }
 
 /// The authorship that a plan would have after a merge. It is always incomplete, because a merge changes the source,
 /// and the cluster does not record who wrote that change.
-pub(crate) fn after_merge(workspace: &Workspace, status: &WorkspaceStatus) -> Authorship {
-    Authorship {
-        authors: Authors {
-            known: known_authors(workspace, status).cloned().collect(),
-            complete: false,
-        },
-        is_recorded: author(workspace).is_some(),
-    }
+pub(crate) fn after_merge(
+    workspace: &Workspace,
+    status: &WorkspaceStatus,
+    automation_users: &[String],
+) -> Authorship {
+    let authors = Authors {
+        known: known_authors(workspace, status).cloned().collect(),
+        complete: false,
+    };
+    Authorship::new(workspace, authors, automation_users, author(workspace).is_some())
 }
 
 fn known_authors<'a>(
@@ -149,11 +182,7 @@ fn known_authors<'a>(
 }
 
 /// The authors of the latest plan. An entry of `automation_users` can end in `*`.
-pub(crate) fn authors(
-    workspace: &Workspace,
-    status: &WorkspaceStatus,
-    automation_users: &[String],
-) -> Authors {
+fn authors(workspace: &Workspace, status: &WorkspaceStatus, automation_users: &[String]) -> Authors {
     let is_automated = |user: &String| matches_any(automation_users, user);
     if let Some(operation) = status.plan.as_ref().and_then(|plan| plan.operation.as_ref()) {
         return Authors {
@@ -365,6 +394,31 @@ mod tests {
             status.source = Some(source("second", "files"));
             let tracked = track(&workspace, &status, Some(&Ok("inputs".to_owned())), &keys);
             assert_eq!(tracked.unwrap().incomplete, expected, "{location} {before:?}");
+        }
+    }
+
+    // Guards: guarantee an-apply-matches-its-review
+    #[test]
+    fn only_a_person_may_give_the_extra_approval() {
+        let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+        let annotations = [(AUTHOR, "unlisted"), (AUTHOR_TYPE, "Automation")];
+        workspace
+            .annotations_mut()
+            .extend(annotations.map(|(key, value)| (key.to_owned(), value.to_owned())));
+        let earlier = ["alice", "ci-1", "system:serviceaccount:flux-system:flux"];
+        let status = WorkspaceStatus {
+            authorship: Some(AuthorshipStatus {
+                authors: earlier.map(str::to_owned).into(),
+                incomplete: true,
+                ..AuthorshipStatus::default()
+            }),
+            requesters: vec!["bob".to_owned()],
+            ..WorkspaceStatus::default()
+        };
+
+        for of_plan in [of_own_plan, after_merge] {
+            let authorship = of_plan(&workspace, &status, &["ci-*".to_owned()]);
+            assert_eq!(Vec::from_iter(authorship.extra_approvers), ["alice", "bob"]);
         }
     }
 }

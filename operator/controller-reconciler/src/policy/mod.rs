@@ -31,7 +31,7 @@ use ashlar_api::{
     Reason, RuleEffect, RuleResult, Workspace, WorkspaceStatus,
 };
 use ashlar_controller_model::gate::policies::Policies;
-use ashlar_policy::{Authors, Closure, Review, Rules, closure, covers};
+use ashlar_policy::{Closure, Review, Rules, closure, covers};
 use jiff::{SignedDuration, Timestamp};
 
 use self::{
@@ -65,9 +65,7 @@ pub(crate) struct Findings {
     pub(crate) checks: Vec<RequiredCheck>,
     /// The PlanApprovals of the pending plan, including rejections and those that do not count.
     pub(crate) reviews: Vec<Review>,
-    pub(crate) authors: Authors,
-    /// Whether the Workspace records its authors.
-    pub(crate) has_authorship: bool,
+    pub(crate) authorship: Authorship,
     /// Whether reviews on the Git host approve the plan.
     pub(crate) host: HostApproval,
     /// The Git host's error, if it could not confirm how the plan's changes were merged. A pull request retains its
@@ -247,8 +245,7 @@ fn add_plan(
     }
 
     findings.reviews = reviews_of(subject, plan, reviews);
-    findings.authors = subject.authorship.authors.clone();
-    findings.has_authorship = subject.authorship.is_recorded;
+    findings.authorship = subject.authorship.clone();
 
     if let Some(requirement) = &subject.workspace.spec.approval.pull_request_reviews {
         let own = plan.digest.to_owned();

@@ -170,7 +170,7 @@ fn findings(merge: AssumedMerge<'_>, status: &WorkspaceStatus, holds: &[Hold]) -
             matches: merge.rule_results,
             checks: Some(&required_checks),
         }),
-        authorship: &authorship::after_merge(workspace, status),
+        authorship: &authorship::after_merge(workspace, status, &merge.admission.automation_users),
         held_since: holds::held_since(&workspace.spec, holds, plan),
         merged: &merge.decisions.merged,
         continues: &[],

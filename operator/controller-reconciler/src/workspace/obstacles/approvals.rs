@@ -15,7 +15,7 @@ use ashlar_api::{
     AUTHOR, ApprovalMethod, ApprovalPolicy, ApprovalProgress, ApprovalRequirement, ObstacleEffect as Effect,
     Reason, Remover, WorkspaceKey, escape_line, shell_word,
 };
-use ashlar_policy::{Shortfall, Tally, tally};
+use ashlar_policy::{Shortfall, Tally};
 use serde_json::json;
 
 use super::obstacle::{Obstacle, Stops};
@@ -106,12 +106,9 @@ pub(super) fn count(observed: &Observation, obstacles: &mut Vec<Obstacle>) -> Ap
     let needs = Needs::new(observed, obstacles, is_manual);
 
     // Try each of the three ways to approve the plan.
-    let tally = tally(
-        &findings.reviews,
-        &requirements(obstacles),
-        &findings.authors,
-        observed.now,
-    );
+    let tally = findings
+        .authorship
+        .tally(&findings.reviews, &requirements(obstacles), observed.now);
     let has_plan_approvals = tally.shortfalls.is_empty();
     let digest = observed.pending_plan().map(|plan| &plan.digest);
     let named_digest = if needs.accepts_digest {
@@ -221,7 +218,7 @@ fn add_progress(
             return !is_ordinary(obstacle.reason);
         };
 
-        let progress = progress(&observed.findings, requirement, shortfall);
+        let progress = progress(observed, requirement, shortfall);
         let sentence = describe_progress(&observed.findings, &progress, origin, requirement);
         obstacle.message = append_sentence(&obstacle.message, &sentence);
         obstacle.approvals = Some(progress);
@@ -230,22 +227,41 @@ fn add_progress(
 }
 
 fn progress(
-    findings: &Findings,
+    observed: &Observation,
     requirement: &ApprovalRequirement,
     shortfall: &Shortfall,
 ) -> ApprovalProgress {
-    let excluded_users = if requirement.exclude_author {
-        findings.authors.known.iter().cloned().collect()
-    } else {
-        Vec::new()
-    };
-
     ApprovalProgress {
         present: i32::try_from(shortfall.present).unwrap_or(i32::MAX),
         required: i32::try_from(shortfall.needed).unwrap_or(i32::MAX),
         groups: requirement.groups.clone(),
-        excluded_users,
+        excluded_users: excluded_users(observed, requirement),
     }
+}
+
+/// The known authors whose approval would not count now. Once one author has given the extra approval that an unknown
+/// author requires, the others cannot.
+fn excluded_users(observed: &Observation, requirement: &ApprovalRequirement) -> Vec<String> {
+    if !requirement.exclude_author {
+        return Vec::new();
+    }
+
+    let Findings {
+        authorship, reviews, ..
+    } = &observed.findings;
+    let tally = authorship.tally(reviews, std::slice::from_ref(requirement), observed.now);
+    let is_counted = |user: &&String| {
+        let mut approvers = tally.approvers.iter();
+        approvers.any(|approver| approver.username == escape_line(user))
+    };
+    let given_by = authorship.extra_approvers.iter().find(is_counted);
+
+    let may_approve = |user: &String| match given_by {
+        Some(author) => author == user,
+        None => authorship.extra_approvers.contains(user),
+    };
+    let known = authorship.authors.known.iter();
+    known.filter(|user| !may_approve(user)).cloned().collect()
 }
 
 fn describe_progress(
@@ -267,12 +283,15 @@ fn describe_progress(
     let count = requirement.count;
     if progress.required != count {
         text += &format!(". It normally needs {count}. It needs one more because ");
-        if findings.has_authorship {
+        if findings.authorship.is_recorded {
             text += "a pending change has no known author, so an approver could be the author. The author is \
                      unknown after a deletion, an edit by automation, or a change to a source or referenced \
                      object";
         } else {
             text += &format!("the annotation {AUTHOR} is not set, so an approver could be the author");
+        }
+        if !findings.authorship.extra_approvers.is_empty() {
+            text += ". One known author may give that approval";
         }
     }
     text + "."

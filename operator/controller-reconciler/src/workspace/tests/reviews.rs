@@ -140,6 +140,37 @@ async fn an_unknown_author_needs_one_more_approval() {
     );
 }
 
+/// The users whom the plugin and the console tell that their approval would not count.
+fn excluded_users(fixture: &Fixture) -> Vec<String> {
+    let obstacles = fixture.status().obstacles;
+    ashlar_api::approval_progress(&obstacles)
+        .unwrap()
+        .excluded_users
+        .clone()
+}
+
+// Guards: guarantee an-apply-matches-its-review
+#[tokio::test]
+async fn one_known_author_gives_the_extra_approval_of_an_unknown_one() {
+    let fixture = excluding_author().await;
+    assert_eq!(excluded_users(&fixture), ["alice"]);
+    fixture.rotate_secret();
+    set_author(&fixture, "bob", json!({"interval": "1h"}));
+    fixture.reconcile().await;
+    fixture.finish_plan(OTHER, Standing::Pending).await;
+    assert_contains(fixture.held().await, "One known author may give that approval.");
+    assert_eq!(excluded_users(&fixture), [""; 0]);
+
+    let of_plan = || json!({"spec": {"digest": OTHER}});
+    fixture.review("alice", of_plan());
+    assert_contains(fixture.held().await, "has 1 of 2 approvals");
+    assert_eq!(excluded_users(&fixture), ["bob"]);
+    fixture.review("bob", of_plan());
+    assert_contains(fixture.held().await, "another author has approved it");
+    fixture.review("carol", of_plan());
+    assert!(fixture.starts_apply().await);
+}
+
 #[tokio::test]
 async fn an_annotation_does_not_vouch_for_changes_by_others() {
     let late = Fixture::pending().await;

@@ -141,6 +141,8 @@ pub(super) struct View {
     pub(super) is_reviewed_as_minimal: bool,
     /// The changes of pots in `status.holds`.
     pub(super) held: BTreeSet<(String, Action)>,
+    /// The users whose approval would not count, according to the status.
+    pub(super) excluded_users: BTreeSet<String>,
     /// The `Drifted` condition is true.
     pub(super) is_drifted: bool,
     /// The status says that only a window or a freeze delays the pending plan.

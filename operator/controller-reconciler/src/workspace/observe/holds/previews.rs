@@ -27,7 +27,7 @@ use ashlar_api::{
     ApprovalRequirement, ChangeSet, Hold, Reason, Standing, Workspace, WorkspaceStatus, escape_line,
 };
 use ashlar_controller_model::changes::change_set;
-use ashlar_policy::{Authors, Review, tally};
+use ashlar_policy::Review;
 use jiff::Timestamp;
 
 use super::{
@@ -35,7 +35,8 @@ use super::{
     end::without_exact,
 };
 use crate::policy::{
-    Admission, authorship,
+    Admission,
+    authorship::{self, Authorship},
     merge_progress::MergeProgress,
     pull_requests::{ForeignMerge, MergedRequests},
     rejected_previews::{PreviewDecisions, Rejection},
@@ -109,7 +110,7 @@ pub(super) fn end(
     reviews: &[Review],
     now: Timestamp,
 ) -> Vec<String> {
-    let authors = authorship::authors(workspace, status, &admission.automation_users);
+    let authorship = authorship::of_own_plan(workspace, status, &admission.automation_users);
     let requirement = [workspace.spec.approval.require.clone().unwrap_or_default()];
     let last_applied = status.last_applied_plan.as_ref();
 
@@ -123,7 +124,7 @@ pub(super) fn end(
             .cloned()
             .collect();
 
-        let was_dismissed = is_dismissed(hold, &dismissals, &requirement, &authors, now);
+        let was_dismissed = is_dismissed(hold, &dismissals, &requirement, &authorship, now);
         if was_dismissed {
             let requests = hold.earlier_requests.iter();
             dismissed_related.extend(requests.map(|request| related_request(request)));
@@ -151,11 +152,11 @@ fn is_dismissed(
     hold: &Hold,
     dismissals: &[Review],
     requirement: &[ApprovalRequirement],
-    authors: &Authors,
+    authorship: &Authorship,
     now: Timestamp,
 ) -> bool {
     let is_met = |reviews: &[Review], requirement: &[ApprovalRequirement]| {
-        tally(reviews, requirement, authors, now).shortfalls.is_empty()
+        authorship.tally(reviews, requirement, now).shortfalls.is_empty()
     };
     let by_rejecter: Vec<_> = dismissals
         .iter()

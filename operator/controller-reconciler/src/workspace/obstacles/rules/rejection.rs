@@ -2,7 +2,6 @@
 
 use ashlar_api::{ApprovalDecision, Reason, Remover};
 use ashlar_controller_model::reporting::message::join_truncated;
-use ashlar_policy::tally;
 
 use crate::workspace::{
     observation::Observation,
@@ -11,7 +10,10 @@ use crate::workspace::{
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let findings = &observed.findings;
-    let rejected_by = tally(&findings.reviews, &[], &findings.authors, observed.now).rejected_by;
+    let rejected_by = findings
+        .authorship
+        .tally(&findings.reviews, &[], observed.now)
+        .rejected_by;
     if rejected_by.is_empty() {
         return Vec::new();
     }

@@ -6,6 +6,7 @@ use super::authors::{Authors, Authorship};
 use super::timeline::{Apply, Approval, Fact, Timeline};
 use super::{Check, Verdict, drift, gate, holds, replica, source};
 use crate::stories::single::event::{Event, Rule};
+use crate::stories::single::history::{Step, Subject};
 use crate::stories::single::setup::Setup;
 use crate::stories::team::Requirement;
 
@@ -24,6 +25,7 @@ const APPROVAL_RULES: [Check; 8] = [
 pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let mut attended = steps_that_need_approval(timeline);
     let mut authorship = Authorship::default();
+    let mut latest_plan = None;
     for (step, setup, fact) in timeline.facts() {
         match fact {
             // A second apply in the same step is an automatic one.
@@ -49,9 +51,35 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     );
                 }
             }
+            Fact::Planned(plan) => latest_plan = Some(plan).filter(|plan| plan.is_complete),
+            Fact::Settled(true)
+                if !setup.spec.is_suspended
+                    && latest_plan.is_some_and(|plan| authorship.of_plan(plan, setup).has_unknown) =>
+            {
+                check_extra_approval(&timeline.history.steps[..=step], verdict);
+            }
             _ => {}
         }
         authorship.follow(timeline, step, fact);
+    }
+}
+
+/// The first user who approves a plan with an unknown author is not excluded, even as a known author. Otherwise, two
+/// people could not apply that plan.
+fn check_extra_approval(steps: &[Step], verdict: &mut Verdict) {
+    let Some((last, earlier)) = steps.split_last() else {
+        return;
+    };
+    let (Event::Approve, Subject::Plan(review)) = (&last.line.event, &last.subject) else {
+        return;
+    };
+
+    // An earlier approval can count again, for an equal plan or the rest of an interrupted one.
+    let is_first = earlier.iter().all(|step| step.line.event != Event::Approve);
+    if is_first && !review.is_operation && last.view.pending.as_ref() == Some(&review.digest) {
+        let is_kept = !last.view.excluded_users.contains(last.line.user.username());
+        let summary = "a known author could not give the extra approval";
+        verdict.require(is_kept, earlier.len(), summary, &last.line.text);
     }
 }
 
@@ -97,10 +125,10 @@ fn is_met(requirement: Requirement, approvals: &[Approval], authors: &Authors) -
     let named = approvals.iter().filter(|approval| approval.names_user);
     let approvers = BTreeSet::from_iter(named.map(|approval| approval.user));
     match requirement.exclude_author {
-        // One approver may be the unknown author.
+        // One approver may be the unknown author. A known author can give only the extra approval that this requires.
         true => {
-            approvers.difference(&authors.known).count()
-                >= requirement.count + usize::from(authors.has_unknown)
+            approvers.difference(&authors.known).count() >= requirement.count
+                && approvers.len() >= requirement.count + usize::from(authors.has_unknown)
         }
         false => approvers.len() >= requirement.count,
     }
@@ -226,5 +254,18 @@ mod tests {
             breaks(14, LACKING, &approved(&planned, &["bob"], "delete a"));
             keeps(14, &approved(&planned, &["bob", "carol"], "delete a"));
         }
+    }
+
+    #[test]
+    fn a_known_author_gives_the_extra_approval_but_no_other() {
+        let planned =
+            "edit-spec --as alice; policy review-deletes --exclude-author; remove a; reconcile: plan";
+        keeps(14, &approved(planned, &["alice", "bob"], "delete a"));
+        breaks(14, LACKING, &approved(planned, &["alice", "alice"], "delete a"));
+        let edited = format!("{planned}; edit-spec --as bob");
+        breaks(14, LACKING, &approved(&edited, &["alice", "bob"], "delete a"));
+
+        let refused = format!("{planned}; approve --as alice [delete a]: excluded alice");
+        breaks(14, "a known author could not give the extra approval", &refused);
     }
 }

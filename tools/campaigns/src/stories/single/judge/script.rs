@@ -219,6 +219,7 @@ impl Script {
     fn observe(words: &[&str], step: &mut Step) {
         match *words {
             ["unmarked"] => step.view.is_reviewed_as_minimal = false,
+            ["excluded", user] => step.view.excluded_users.extend([user.to_owned()]),
             ["drifted"] => step.view.is_drifted = true,
             ["held", action, address] => step
                 .view

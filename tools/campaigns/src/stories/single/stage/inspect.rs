@@ -82,6 +82,9 @@ impl Stage<'_> {
         self.now.view.reason = reason(&self.status).to_owned();
         self.now.view.is_delayed = matches!(reason(&self.status), "AwaitingWindow" | "Frozen");
         self.now.view.is_ready = condition(&self.status, "Ready")["status"] == "True";
+        let excluded = items(&self.status["obstacles"])
+            .flat_map(|obstacle| items(&obstacle["approvals"]["excludedUsers"]));
+        self.now.view.excluded_users = excluded.map(|user| text(user).to_owned()).collect();
         self.now.has_uncertain_change = self.uncertain_creation().is_some();
         let secret = self
             .api
