@@ -10,3 +10,4 @@ mod holds;
 pub(crate) mod late_approval;
 mod policies;
 mod reviews;
+mod two_people;

@@ -1,4 +1,4 @@
-//! `kubectl ashlar onboard`: prints the ServiceAccount, Role and RoleBindings of a team's namespace.
+//! `kubectl ashlar onboard`: prints the ServiceAccount, Roles and RoleBindings of a team's namespace.
 
 use anyhow::ensure;
 use ashlar_api::ALLOW_WORKSPACES;
@@ -16,6 +16,8 @@ const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
 /// The sync wave of all printed objects. Argo CD deletes the lowest wave last, so they outlast the Workspaces whose destroys
 /// need them.
 const SYNC_WAVE: &str = "-100";
+/// The Role that lets the team read the Jobs of its runs.
+const JOB_VIEWER: &str = "ashlar-job-viewer";
 const FLUX_SOURCES: [&str; 4] = [
     "buckets",
     "externalartifacts",
@@ -136,6 +138,15 @@ fn print_advice(args: &Args, printer: &Printer) {
     if args.approver.is_empty() {
         note("These objects let no user approve plans. Pass --approver.");
     }
+    if args.state_admin.is_empty() {
+        note("These objects let no user release a lock, or restore or recover a state. Pass --state-admin.");
+    }
+    if args.integrator.is_empty() {
+        note(
+            "These objects let no user create Repositories or Notifiers. Pass --integrator for users whom you \
+             trust with the namespace's Secrets.",
+        );
+    }
 }
 
 fn objects(args: &Args) -> Vec<Json> {
@@ -174,6 +185,7 @@ fn objects(args: &Args) -> Vec<Json> {
         })
     }));
 
+    let mut team = Vec::new();
     for (role, subjects) in [
         ("editor", &args.editor),
         ("approver", &args.approver),
@@ -185,6 +197,20 @@ fn objects(args: &Args) -> Vec<Json> {
             let role = format!("{}-{role}", args.role_prefix);
             objects.push(binding(&role, "ClusterRole", &role, subjects));
         }
+        for subject in subjects {
+            if !team.contains(subject) {
+                team.push(subject.clone());
+            }
+        }
+    }
+
+    // The chart's roles omit this permission, because they can be bound where the Jobs of other applications run.
+    if !team.is_empty() {
+        let rule = json!({"apiGroups": ["batch"], "resources": ["jobs"], "verbs": ["get", "list", "watch"]});
+        objects.extend([
+            json!({"apiVersion": version, "kind": "Role", "metadata": metadata(JOB_VIEWER), "rules": [rule]}),
+            binding(JOB_VIEWER, "Role", JOB_VIEWER, &team),
+        ]);
     }
 
     for object in &mut objects {
@@ -269,7 +295,7 @@ mod tests {
         let waves = objects(&args)
             .into_iter()
             .map(|object| object["metadata"]["annotations"]["argocd.argoproj.io/sync-wave"].clone());
-        assert_eq!(Vec::from_iter(waves), ["-100"; 5]);
+        assert_eq!(Vec::from_iter(waves), ["-100"; 7]);
     }
 
     #[test]
