@@ -40,6 +40,8 @@ impl ScriptedIssuer {
         let response = Arc::new(Mutex::new((500, Value::Null)));
         let shared = response.clone();
         let certificate = crate::https::serve(listener, move |request| match request.path() {
+            // Like a web application firewall in front of an issuer.
+            _ if request.header("user-agent").is_none() => Response::empty(403),
             "/.well-known/openid-configuration" => Response::json(200, &configuration),
             "/keys" => Response::json(200, &keys),
             _ => {

@@ -63,6 +63,8 @@ impl Issuer {
         // This fails only if a cryptography provider is already installed.
         drop(rustls::crypto::ring::default_provider().install_default());
         let mut http = reqwest::Client::builder()
+            // Web application firewalls commonly reject requests without this header.
+            .user_agent("ashlar")
             .timeout(TIMEOUT)
             .https_only(true)
             .redirect(reqwest::redirect::Policy::none());
