@@ -88,7 +88,7 @@ impl ApiClient {
             body: request.body.into(),
             // The error for a missed deadline would wrongly describe the request as a download. The deadline is
             // therefore set so late that the timeout below always expires first.
-            deadline: Instant::now() + 2 * TIMEOUT,
+            ..Request::get(Instant::now() + 2 * TIMEOUT)
         };
 
         let exchange = async {

@@ -63,6 +63,8 @@ pub(crate) struct Request {
     pub(crate) body: Bytes,
     /// Covers redirects, retries and the response body.
     pub(crate) deadline: Instant,
+    /// Whether status 429 is retried until the deadline, without consuming the client's retries.
+    pub(crate) waits_for_rate_limit: bool,
 }
 
 impl Request {
@@ -72,6 +74,7 @@ impl Request {
             headers: HeaderMap::new(),
             body: Bytes::new(),
             deadline,
+            waits_for_rate_limit: false,
         }
     }
 

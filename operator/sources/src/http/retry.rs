@@ -22,6 +22,10 @@ pub(super) const DEFAULT_RETRIES: u32 = 2;
 const FIRST_DELAY: Duration = Duration::from_millis(500);
 /// A response with a longer `Retry-After` is not retried.
 const MAX_DELAY: Duration = Duration::from_secs(30);
+/// The largest random part of the wait for a rate limit.
+const MAX_JITTER: Duration = Duration::from_secs(4);
+/// The seconds until HCP Terraform's rate limit is reset, with a fraction.
+const RATE_LIMIT_RESET: &str = "x-ratelimit-reset";
 
 /// A request whose destination has passed the address checks of the egress policy, with its remaining retries.
 pub(super) struct Attempts {
@@ -39,12 +43,20 @@ pub(super) struct Attempts {
 
 impl Attempts {
     pub(super) async fn send(&mut self) -> Result<reqwest::Response> {
+        let mut rejections = 0;
         loop {
             let mut request = reqwest::Request::new(self.request.method.clone(), self.url.clone());
             request.headers_mut().clone_from(&self.request.headers);
             *request.body_mut() = Some(self.request.body.clone().into());
 
             match self.before_deadline(self.client.execute(request)).await? {
+                Ok(response) if self.request.waits_for_rate_limit && response.status() == 429 => {
+                    let delay = rate_limit_delay(response.headers(), rejections, rand::random());
+                    if !self.sleep(delay).await {
+                        return Ok(response);
+                    }
+                    rejections += 1;
+                }
                 Ok(response) => {
                     let delay = retry_after(response.status(), response.headers());
                     let is_busy = matches!(response.status().as_u16(), 408 | 429 | 500 | 502..=599);
@@ -74,7 +86,12 @@ impl Attempts {
         };
         let exponential = (FIRST_DELAY * 2u32.saturating_pow(retry)).min(MAX_DELAY);
         let delay = requested.unwrap_or(exponential);
-        if delay > MAX_DELAY || Instant::now() + delay >= self.request.deadline {
+        delay <= MAX_DELAY && self.sleep(delay).await
+    }
+
+    /// Returns false immediately if the deadline would pass.
+    async fn sleep(&self, delay: Duration) -> bool {
+        if Instant::now() + delay >= self.request.deadline {
             return false;
         }
 
@@ -141,6 +158,23 @@ pub(super) fn retry_after(status: StatusCode, headers: &HeaderMap) -> Option<Dur
     parse_delay(headers.get(header::RETRY_AFTER)?, SystemTime::now())
 }
 
+/// The wait after a response with status 429, which follows `rejections` earlier ones. `random` is between 0 and 1, and
+/// keeps concurrent requests from being repeated together.
+fn rate_limit_delay(headers: &HeaderMap, rejections: u32, random: f64) -> Duration {
+    let reset = || {
+        let seconds = headers.get(RATE_LIMIT_RESET)?.to_str().ok()?.parse().ok()?;
+        // Some proxies send a timestamp in this header.
+        Duration::try_from_secs_f64(seconds)
+            .ok()
+            .filter(|reset| *reset <= MAX_DELAY)
+    };
+    let requested = retry_after(StatusCode::TOO_MANY_REQUESTS, headers).or_else(reset);
+    let spread = FIRST_DELAY
+        .saturating_mul(2u32.saturating_pow(rejections))
+        .min(MAX_JITTER);
+    requested.unwrap_or(FIRST_DELAY) + spread.mul_f64(random)
+}
+
 /// Parses `Retry-After`, which is a number of seconds or a date.
 pub(crate) fn parse_delay(value: &HeaderValue, now: SystemTime) -> Option<Duration> {
     let text = value.to_str().ok()?.trim();
@@ -168,5 +202,25 @@ mod tests {
         check("Sun, 06 Nov 1994 08:49:17 GMT", Some(0));
         check("soon", None);
         check("-1", None);
+    }
+
+    #[test]
+    fn the_wait_for_a_rate_limit_follows_the_server_and_spreads_the_retries() {
+        for (name, value, rejections, random, millis) in [
+            (RATE_LIMIT_RESET, "0.25", 0, 0.0, 250),
+            (RATE_LIMIT_RESET, "0.25", 1, 0.5, 750),
+            (RATE_LIMIT_RESET, "0.25", 100, 1.0, 4250),
+            (RATE_LIMIT_RESET, "1900000000", 0, 0.0, 500),
+            (RATE_LIMIT_RESET, "-1", 0, 0.0, 500),
+            ("retry-after", "60", 0, 0.0, 60_000),
+        ] {
+            let mut headers = HeaderMap::new();
+            headers.insert(name, HeaderValue::from_static(value));
+            assert_eq!(
+                rate_limit_delay(&headers, rejections, random).as_millis(),
+                millis,
+                "{value}"
+            );
+        }
     }
 }

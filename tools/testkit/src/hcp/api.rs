@@ -29,6 +29,8 @@ pub struct Service {
     pub writes: usize,
     /// The number of requests that sent a token to the storage's host.
     pub leaks: usize,
+    /// The number of further requests that exceed the rate limit.
+    pub limited_requests: usize,
 }
 
 impl Service {
@@ -41,6 +43,7 @@ impl Service {
             redirects_downloads: true,
             writes: 0,
             leaks: 0,
+            limited_requests: 0,
         };
         for name in workspaces {
             service.workspace(name);
@@ -59,6 +62,11 @@ impl Service {
     }
 
     pub(super) fn respond(&mut self, request: &Request) -> Response {
+        if self.limited_requests > 0 {
+            self.limited_requests -= 1;
+            return error(429).with("X-RateLimit-Reset", "0.01");
+        }
+
         let token = request.authorization("Bearer");
         let is_storage = request
             .header("host")

@@ -59,6 +59,8 @@ fn the_cli_sends_the_token_only_to_its_host_and_prints_no_signed_url() -> Result
     };
     let login = format!("credentials {:?} {{ token = {TOKEN:?} }}", server.hostname());
     fs::write(directory.path().join("login.tfrc"), login)?;
+    // At least one of the two reads is rejected more often than a failed request is retried.
+    server.service().limited_requests = 5;
     check("TF_CLI_CONFIG_FILE", "login.tfrc", "vpc+vpc");
     check("TF_TOKEN_other_test", TOKEN, "There is no token");
     check(VARIABLE, "CANARY-expired", "returned 401");

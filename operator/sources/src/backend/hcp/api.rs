@@ -113,8 +113,11 @@ impl<'a> Api<'a> {
     /// Requests `address`, which messages name as `displayed`. Follows redirects itself, because the HTTP client's
     /// messages would include their paths.
     async fn get(&self, mut address: Address, mut displayed: Address) -> Result<Response> {
-        let request =
-            Request::get(self.deadline).with(header::ACCEPT, "application/vnd.api+json, application/json");
+        // The API limits the requests per second of each user, and concurrent plans often share one token.
+        let request = Request {
+            waits_for_rate_limit: true,
+            ..Request::get(self.deadline).with(header::ACCEPT, "application/vnd.api+json, application/json")
+        };
         for _ in 0..=self.http.limits.redirects {
             let sending = self
                 .http
