@@ -10,8 +10,8 @@ use crate::{rules, settings::variable::ValueSource};
 #[x_kube(validation = rules::exactly_one_of(&["serviceAccountToken", "valueFrom"]), validation = rules::no_output_ref())]
 #[serde(rename_all = "camelCase")]
 pub struct CredentialFile {
-    /// Name of the file. For a Workspace's own files, the path is `credentials/NAMESPACE/WORKSPACE/NAME` below the work
-    /// directory.
+    /// Name of the file. In another file of the same list that comes from a ConfigMap, `@CREDENTIALS_DIR@/NAME` is replaced
+    /// with its path. For a Workspace's own files, that is `credentials/NAMESPACE/WORKSPACE/NAME` below the work directory.
     #[schemars(length(min = 1, max = 63), regex(pattern = r"^[A-Za-z0-9][A-Za-z0-9._-]*$"))]
     pub name: String,
     /// Environment variable to set to the file's path, such as `AWS_WEB_IDENTITY_TOKEN_FILE`.

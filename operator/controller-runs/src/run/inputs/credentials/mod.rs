@@ -65,7 +65,7 @@ pub(in crate::run) struct Credentials {
     directories: Vec<PathBuf>,
     /// The directory of a preview. No later run uses it, so it is removed together with the files.
     temporary: Option<PathBuf>,
-    /// Rewrites the paths that one credential file has of another, so that they point into a preview's directory.
+    /// Fills in the paths that one credential file has of another.
     relocation: Relocation,
     writer: Arc<Writer>,
     variables: Vec<Variable>,
@@ -238,7 +238,9 @@ impl CredentialStore {
             variables.extend(env.iter().map(|name| Variable::path(name, &path)));
             match content {
                 FileContent::Secret(text) => writer.write_secret(&path, text)?,
-                FileContent::Public(text) => writer.write(&path, &credentials.relocation.apply(text))?,
+                FileContent::Public(text) => {
+                    writer.write(&path, &credentials.relocation.apply(text, directory))?
+                }
                 FileContent::Kubeconfig { token_file } => {
                     let user = json!({"tokenFile": directory.join(token_file).to_string_lossy()});
                     writer.write(&path, &kubeconfig(&self.cluster, namespace, &user))?;

@@ -46,7 +46,7 @@ async fn only_a_kubeconfig_that_was_not_requested_is_marked_as_a_default() {
     assert_eq!(explicit, env[..1]);
 }
 
-/// A token in `directory`, and two files that contain its path.
+/// A token in `directory`, and three files that contain its path.
 fn token_references(directory: &Path, token: &str) -> Vec<FileRequest> {
     let text = json!({"file": directory.join("token")}).to_string();
     let file = |name: &str, content| FileRequest {
@@ -58,6 +58,10 @@ fn token_references(directory: &Path, token: &str) -> Vec<FileRequest> {
         file("token", FileContent::Secret(token.to_owned())),
         file("public", FileContent::Public(text.clone())),
         file("secret", FileContent::Secret(text)),
+        file(
+            "portable",
+            FileContent::Public(json!({"file": "@CREDENTIALS_DIR@/token"}).to_string()),
+        ),
     ]
 }
 
@@ -66,6 +70,7 @@ fn check_token_references(directory: &Path, token: &str) {
     let expected = json!({"file": directory.join("token")}).to_string();
     assert_eq!(read("token"), token);
     assert_eq!(read("public"), expected);
+    assert_eq!(read("portable"), expected);
     assert!(read("secret").contains("/team/"), "a Secret was rewritten");
 }
 
@@ -109,7 +114,7 @@ async fn the_path_of_a_credential_file_is_also_valid_in_a_preview() {
         let private = credentials.providers.values().next().unwrap();
         check_token_references(&private.directory, "private");
         let other = store.path("team/app-2/token").display().to_string();
-        assert_eq!(credentials.relocation.apply(&other), other);
+        assert_eq!(credentials.relocation.apply(&other, base.path()), other);
     }
 }
 
