@@ -3,6 +3,7 @@
 mod comparisons;
 mod console;
 mod dependents;
+mod dismissal;
 mod forecasts;
 mod forged_status;
 mod manual;

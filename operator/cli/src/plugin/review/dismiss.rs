@@ -1,12 +1,17 @@
 //! `kubectl ashlar dismiss`: ends the holds of rejected previews, with a PlanApproval for each.
 //!
 //! A rejection leaves a *hold* on its changes, so that any later plan with those changes needs approval.
+//!
+//! A rejection outlasts its Workspace. Without a Workspace, the command dismisses the hold that the rejection would
+//! begin in a new one.
 
 use anyhow::{Context, ensure};
-use ashlar_api::{ApprovalDecision, Hold, PlanApproval, Workspace, escape_line};
+use ashlar_api::{
+    ApprovalDecision, Hold, PlanApproval, REJECTED_CHANGES, Reason, Workspace, WorkspaceSpec, escape_line,
+};
 use ashlar_client::approval;
 use ashlar_status::StatusView;
-use kube::{Client, ResourceExt};
+use kube::{Api, Client, ResourceExt, api::ListParams};
 
 use super::{
     approvals::{self, MAX_POLLS},
@@ -15,7 +20,7 @@ use super::{
 };
 use crate::{
     plugin::{
-        cluster::{self, POLL_INTERVAL, current_user},
+        cluster::{self, POLL_INTERVAL, Scope, api_error, current_user},
         names,
     },
     ui::Printer,
@@ -38,7 +43,12 @@ pub(in crate::plugin) struct Args {
 }
 
 pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
-    let workspace = cluster::workspace(&client, &args.name).await?;
+    let api = Api::<Workspace>::default_namespaced(client.clone());
+    let found = api.get_opt(&args.name).await.map_err(api_error);
+    let (workspace, exists) = match found.context("Failed to read the Workspace")? {
+        Some(workspace) => (workspace, true),
+        None => (future_workspace(&client, &args.name).await?, false),
+    };
     let holds: Vec<_> = selected(&workspace, args.pull_request).collect();
     let origin = args
         .pull_request
@@ -91,6 +101,13 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
         ));
     }
 
+    if !exists {
+        printer.note(
+            "Your dismissal is recorded. It counts when a Workspace with this name is created. If that Workspace \
+             requires several approvers, they must all dismiss the rejection, unless you rejected the preview.",
+        );
+        return Ok(());
+    }
     if await_release(&client, args, &objects).await? {
         printer.note("The changes are no longer held.");
         return Ok(());
@@ -103,6 +120,45 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
         None => "Your dismissal is recorded. The operator counts it when it is running and no plan or apply is in progress.",
     });
     Ok(())
+}
+
+/// A Workspace with this name as it would be created, with the holds of the rejections that it would inherit.
+async fn future_workspace(client: &Client, name: &str) -> anyhow::Result<Workspace> {
+    let params = ListParams::default();
+    let decisions = cluster::list_decoded::<PlanApproval>(client, Scope::Namespace, &params).await?;
+    let holds: Vec<_> = decisions
+        .iter()
+        .filter(|decision| decision.spec.workspace == name)
+        .filter_map(future_hold)
+        .collect();
+    ensure!(
+        !holds.is_empty(),
+        "Workspace {name:?} does not exist in namespace {:?}, and no rejected preview names it.",
+        client.default_namespace()
+    );
+
+    let mut workspace = Workspace::new(name, WorkspaceSpec::default());
+    workspace.status.get_or_insert_default().holds = holds;
+    Ok(workspace)
+}
+
+/// The hold that the operator begins for a PlanApproval, if that rejects a preview.
+fn future_hold(decision: &PlanApproval) -> Option<Hold> {
+    let spec = &decision.spec;
+    let pull_request = spec
+        .pull_request
+        .as_ref()
+        .filter(|_| spec.decision == ApprovalDecision::Reject)?;
+    let changes = decision.annotations().get(REJECTED_CHANGES);
+    Some(Hold {
+        reason: Reason::ApprovalRejected.as_str().to_owned(),
+        user: Some(spec.approver.clone()),
+        since: decision.creation_timestamp()?,
+        changes: changes
+            .and_then(|text| serde_json::from_str(text).ok())
+            .unwrap_or_default(),
+        earlier_requests: vec![Hold::preview_request(pull_request, &decision.name_any())],
+    })
 }
 
 /// Waits until the holds that `dismissals` name have ended. Returns whether they have.
