@@ -171,7 +171,7 @@ impl<'a> StatusView<'a> {
     }
 
     /// The `Replicated` condition, if it is false. `Ready` can still be true.
-    pub(crate) fn failed_replica(self) -> Option<&'a Condition> {
+    pub fn failed_replica(self) -> Option<&'a Condition> {
         self.condition_with("Replicated", FALSE)
     }
 

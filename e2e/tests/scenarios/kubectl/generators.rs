@@ -121,6 +121,25 @@ fn an_onboarded_team_creates_a_workspace_and_cuts_over() -> Result<()> {
     let outputs = namespace.get("secret", "out")?.unwrap_or_default();
     assert_eq!(outputs["data"]["size"], "Mw==", "expected 3 in Base64");
     assert_eq!(dana.plugin("cutover app --replica")?, "");
+
+    // Only an administrator can give the account another Secret.
+    let variable = json!({"name": "OTHER", "valueFrom": {"secretKeyRef": {"name": "other", "key": "key"}}});
+    for (spec, reason, option) in [
+        (
+            json!({"outputs": {"secretRef": {"name": "other"}}}),
+            "OutputsFailed",
+            "--output-secret app:other",
+        ),
+        (json!({"env": [variable]}), "Unreadable", "--secret"),
+    ] {
+        dana.patch(json!({"spec": spec}))?;
+        namespace.wait_reason(APP, reason)?;
+        let explanation = dana.plugin("explain app")?;
+        assert!(
+            explanation.contains("A cluster administrator") && explanation.contains(option),
+            "{explanation}"
+        );
+    }
     Ok(())
 }
 
@@ -146,6 +165,16 @@ fn a_cutover_waits_for_an_approver_and_leaves_the_spec_to_git() -> Result<()> {
         "Another user must approve",
     );
     team.user("bob").approve(&digest)?;
+    namespace.wait(APP, "the status names the remaining step", |workspace| {
+        ashlar_e2e::message(workspace, "Ready")
+            .contains("The cut-over is not finished")
+            .then_some(())
+    })?;
+    let explanation = author.plugin("explain app")?;
+    assert!(
+        explanation.contains("  kubectl ashlar cutover app -n") && !explanation.contains("up to date"),
+        "{explanation}"
+    );
     let printed = author.plugin("cutover app --replica")?;
     assert!(
         printed.contains("mode: Manage") && printed.contains("replica:"),

@@ -103,7 +103,16 @@ fn creations_after_a_cutover_need_approval() -> Result<()> {
     stack.resize(2, "PlanOnly")?;
     stack.request("author", "copy", "Cutover")?;
     stack.wait_operation("copy", "Succeeded")?;
-    let held = stack.edit(json!({"mode": "Manage"}), "AwaitingApproval")?;
+    // The status names the command that finishes a cut-over, even if the plugin did not begin it.
+    stack
+        .namespace()
+        .wait(APP, "the cut-over is unfinished", |workspace| {
+            message(workspace, "Ready")
+                .contains("The cut-over is not finished")
+                .then_some(())
+        })?;
+    stack.team.user("author").plugin("cutover app --yes")?;
+    let held = stack.namespace().wait_reason(APP, "AwaitingApproval")?;
     assert_eq!(held["status"]["state"]["resourceCount"], 1);
     Ok(())
 }

@@ -57,7 +57,12 @@ impl<H: GitHost> Fixture<H> {
 
     /// Replaces the operator like a new Pod, with the same webhook address.
     pub(super) fn restart(self) -> Result<Self> {
-        let arguments = ["--webhook-address", &self.webhook_address];
+        self.restart_with(&[])
+    }
+
+    /// Like [`Self::restart`], with further flags.
+    pub(super) fn restart_with(self, flags: &[&str]) -> Result<Self> {
+        let arguments = [&["--webhook-address", &self.webhook_address], flags].concat();
         let operator = self.operator.restart(&self.namespace, &arguments)?;
         Ok(Self { operator, ..self })
     }

@@ -7,6 +7,7 @@ mod interchange;
 mod module_backend;
 mod required_encryption;
 mod restore;
+mod restored_replica;
 mod state_guard;
 mod state_history;
 mod state_replica;

@@ -50,11 +50,14 @@ fn run_documented(index: usize, namespace: &Namespace, directory: &Path, with_ow
     let mut script = block
         .context("the page has no such block")?
         .replace("team-a", &namespace.name);
+    // A backup tool also restores the owners, and the outputs Secret.
     if with_owners {
-        script = script.replace(
-            "{name, labels, annotations}",
-            "{name, labels, annotations, ownerReferences}",
-        );
+        script = script
+            .replace("ashlar.dev/outputs-of", "example.com/none")
+            .replace(
+                "{name, labels, annotations}",
+                "{name, labels, annotations, ownerReferences}",
+            );
     }
     process::need("jq", "the backup page uses it")?;
     let mut bash = Command::new("bash");
@@ -112,6 +115,11 @@ fn a_restored_workspace_plans_no_changes_and_repeats_nothing() -> Result<()> {
                 system.apply(&key.to_string())?;
             }
             let _operator = Operator::start(&system, &[])?;
+            if !with_owners {
+                // The output of `onboard --output-secret`, which precedes a restore.
+                let metadata = json!({"name": "out", "annotations": {"ashlar.dev/outputs-of": NAME}});
+                target.apply_all([json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata})])?;
+            }
             run_documented(1, &target, directory.path(), with_owners)?;
             let restored = target.wait_reason(NAME, "NoChanges")?;
             ensure!(

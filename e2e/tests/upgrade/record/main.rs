@@ -73,6 +73,8 @@ enum Case {
     Bookkeeping,
     /// An unconfirmed update, the kept record of a missing object, recurring changes, and when problems began.
     Failures,
+    /// Workspaces before and after the first comparison with their replicas.
+    Comparison,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -116,6 +118,7 @@ fn main() -> Result<()> {
             Case::Destinations => operator::destinations::record,
             Case::Bookkeeping => operator::bookkeeping::record,
             Case::Failures => operator::failures::record,
+            Case::Comparison => operator::comparison::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

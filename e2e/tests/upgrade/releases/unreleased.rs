@@ -1,4 +1,4 @@
-//! The sets `v12` to `v14`, whose formats belong to no release yet.
+//! The sets `v12` to `v15`, whose formats belong to no release yet.
 
 use anyhow::Result;
 
@@ -21,4 +21,10 @@ fn upgrade_v13_internal_facts_and_recorded_checks_keep_their_effect() -> Result<
 #[test]
 fn upgrade_v14_failed_and_recurring_changes_are_remembered() -> Result<()> {
     run("v14/failures", operator::failures::check)
+}
+
+// Guards: format v15/comparison
+#[test]
+fn upgrade_v15_the_comparison_with_a_replica_is_remembered() -> Result<()> {
+    run("v15/comparison", operator::comparison::check)
 }

@@ -146,6 +146,15 @@ pub(crate) fn resume(entry: &mut WorkspacePreview) {
     entry.message = None;
 }
 
+/// Makes a preview due if its settings were rejected before it could run. Call this for an entry that another process
+/// has stored, because a corrected chart value takes effect with a restart.
+pub(crate) fn retry_rejected(entry: &mut WorkspacePreview, now: Timestamp) {
+    let is_invalid = entry.reason.as_deref() == Some(Reason::InvalidConfiguration.as_str());
+    if is_invalid && entry.run.is_none() && entry.retry_at.is_some() {
+        entry.retry_at = Some(status_time(now));
+    }
+}
+
 /// Records how a preview ended.
 pub(crate) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, now: Timestamp) {
     let retry_after = |delay| Some(status_time_after(now, delay));
@@ -437,5 +446,25 @@ mod tests {
         let delays = [1, 2, 40].map(|failures| retry_delay(Reason::SourceFailed, failures).as_secs());
         assert_eq!(delays, [2, 4, 3600]);
         assert_eq!(retry_delay(Reason::InvalidConfiguration, 40), MAX_RETRY);
+    }
+
+    #[test]
+    fn a_restart_retries_only_a_preview_whose_settings_were_rejected() {
+        let now = Timestamp::UNIX_EPOCH;
+        for (reason, run, expected) in [
+            (Reason::InvalidConfiguration, None, true),
+            (Reason::InvalidConfiguration, Some("app-preview"), false),
+            (Reason::PlanFailed, None, false),
+        ] {
+            let mut entry = WorkspacePreview::default();
+            let failure = Evaluation::Failed(Problem::new(reason, ""), run.map(str::to_owned));
+            record(&mut entry, failure, now);
+            retry_rejected(&mut entry, now);
+            assert_eq!(
+                entry.retry_at == Some(status_time(now)),
+                expected,
+                "{reason:?} {run:?}"
+            );
+        }
     }
 }

@@ -44,6 +44,7 @@ pub(super) async fn refresh(
             .into_iter()
             .map(|object| (object.spec.number, track(task, object)));
         memory.requests = numbered.collect();
+        memory.retry_rejected_previews(ashlar_clock::now());
         memory.is_loaded = true;
     }
 

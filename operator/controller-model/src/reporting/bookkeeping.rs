@@ -33,6 +33,18 @@ pub struct Bookkeeping {
     pub warnings: Vec<LastingWarning>,
     #[serde(skip_serializing_if = "Ongoing::is_empty")]
     pub ongoing: Ongoing,
+    /// Absent unless the Workspace has a state replica, and found a state that it did not create.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replica_comparison: Option<ReplicaComparison>,
+}
+
+/// Whether a state that may come from an outdated backup has been compared with its replica.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ReplicaComparison {
+    Awaited,
+    /// A comparison found no conflict. The value is the Workspace's UID, because a backup tool can restore the status.
+    Passed(String),
 }
 
 /// When the Workspace's problem and its waits began. Only metrics read these facts.
@@ -157,6 +169,7 @@ mod tests {
                 "lockSince": "2026-01-03T00:00:00Z",
                 "isWaitExplained": true,
             },
+            "replicaComparison": {"passed": "uid"},
         }));
         let mut status = stored.clone();
 

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
 use crate::states::{
+    replica::awaits_comparison,
     state::state_identity,
     state_record::StateRecord,
     withheld::{self, NamedSecret},
@@ -68,14 +69,22 @@ pub struct ProducerStatus {
     expected: Option<(String, i64)>,
     /// The outputs that the status reports as withheld.
     pub withheld: Vec<OutputStatus>,
+    /// See [`awaits_comparison`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub awaits_comparison: bool,
 }
 
 impl ProducerStatus {
     pub fn of(producer: &Workspace) -> Self {
+        let awaits_comparison = awaits_comparison(producer);
         let Some(status) = &producer.status else {
-            return Self::default();
+            return Self {
+                awaits_comparison,
+                ..Self::default()
+            };
         };
         Self {
+            awaits_comparison,
             expected: status
                 .state
                 .as_ref()

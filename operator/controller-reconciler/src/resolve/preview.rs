@@ -7,6 +7,7 @@ use super::{
     execution::{JobMode, JobPolicy},
     objects::input_references,
 };
+use crate::cluster::inputs::service_accounts::ServiceAccounts;
 
 /// What the administrator requires of previews.
 #[derive(Clone, Copy, Default)]
@@ -79,6 +80,20 @@ pub(crate) fn spec(
     }
     spec.variables.extend(settings.variables.iter().cloned());
     Ok(spec)
+}
+
+/// Fails if the installation does not allow the ServiceAccount for previews.
+pub(crate) fn check_account(
+    settings: &PreviewSettings,
+    accounts: &ServiceAccounts,
+    namespace: &str,
+) -> Result<(), InputError> {
+    let field = "spec.pullRequests.serviceAccountName";
+    let account = settings.service_account_name.as_deref();
+    match account.and_then(|_| accounts.rejection(field, namespace, account)) {
+        Some(problem) => Err(InputError::Invalid(problem)),
+        None => Ok(()),
+    }
 }
 
 /// Replaces the Workspace's credentials with those for previews. Of the environment, only Terraform variables remain.

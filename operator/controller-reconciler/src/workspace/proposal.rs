@@ -201,6 +201,11 @@ impl<'a> Proposal<'a> {
         // The run receives the preview's inputs.
         let limits = (capabilities.previews, &capabilities.jobs);
         let preview_spec = preview::spec(spec, settings, limits, change.is_fork)?;
+        preview::check_account(
+            settings,
+            &context.options.service_accounts,
+            &self.reference.namespace,
+        )?;
         let service_account = preview_spec.service_account_name.clone();
         let (mut inputs, current_values) = self.preview_inputs(preview_spec).await?;
 

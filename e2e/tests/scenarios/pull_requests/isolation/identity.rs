@@ -124,6 +124,34 @@ fn a_minimal_preview_says_so_and_its_approval_survives_the_merge() -> Result<()>
     Ok(())
 }
 
+#[test]
+fn an_account_that_is_not_allowed_is_reported_and_retried_once_it_is() -> Result<()> {
+    let fixture = start_gitlab("preview-account", &["identity.serviceAccounts=optional"])?;
+    let fixture = fixture.restart_with(&["--service-account-names=production"])?;
+    commit(&fixture.host, DEFAULT_BRANCH, &[("app/main.tf", MODULE)])?;
+    create_app(&fixture, &json!({}))?;
+    allow_secrets(&fixture.namespace, "planner", &["--resource-name=database"])?;
+    fixture.create_repository(json!({}))?;
+    let head = commit(&fixture.host, BRANCH, &[("app/b.tf", &pot("b", ""))])?;
+    let number = fixture.host.open_pull_request(&NewPullRequest::new(BRANCH))?;
+
+    let entry = fixture.wait_phase(number, &head, APP, "Failed")?;
+    let workspace = fixture.namespace.workspace(APP)?;
+    for message in [&entry["message"], &workspace["status"]["warnings"][0]].map(text) {
+        assert!(
+            message.contains("spec.pullRequests.serviceAccountName must be"),
+            "{message}"
+        );
+        assert!(message.contains("identity.allowedNames"), "{message}");
+    }
+
+    let fixture = fixture.restart()?;
+    wait_preview(&fixture, number, &head)?;
+    fixture.namespace.wait(APP, "the warning is gone", |workspace| {
+        workspace["status"]["warnings"].is_null().then_some(())
+    })
+}
+
 /// Creates and applies a Workspace that runs as `production`. Its previews run as `planner`, which can read no Secret.
 fn create_app(fixture: &Fixture<StandIn>, plan: &Value) -> Result<()> {
     let namespace = &fixture.namespace;

@@ -3,6 +3,7 @@
 pub(crate) mod bookkeeping;
 pub(crate) mod change_reviews;
 pub(crate) mod checks;
+pub(crate) mod comparison;
 pub(crate) mod destinations;
 pub(crate) mod failures;
 pub(crate) mod fleet;

@@ -4,11 +4,12 @@
 //! Workspace's status, each with its remedy and commands. This module only formats them.
 
 use ashlar_api::{
-    Obstacle, ObstacleEffect, PlanKind, Remover, RunOutcome, RunType, Standing, Workspace, escape_line,
-    escape_message, plugin_command,
+    Obstacle, ObstacleEffect, PlanKind, Reason, Remover, RunOutcome, RunType, Standing, Workspace,
+    escape_line, escape_message, plugin_command,
 };
 use ashlar_client::{obstacles, workspace::key};
 use ashlar_status::{ReasonClass, StatusView, Wait, Work};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{Client, ResourceExt};
 
 use super::holds;
@@ -75,7 +76,31 @@ fn describe_plan_warnings(workspace: &Workspace) -> String {
 pub(super) fn describe(workspace: &Workspace) -> String {
     let warnings = workspace.status.iter().flat_map(|status| &status.warnings);
     let warnings = warnings.map(|warning| format!("Warning: {}\n\n", escape_line(warning)));
-    warnings.collect::<String>() + &describe_obstacles(workspace)
+    warnings.collect::<String>() + &describe_replica(workspace) + &describe_obstacles(workspace)
+}
+
+/// The `Replicated` condition, if it reports more than an update that is about to be written.
+fn replica_problem(view: StatusView<'_>) -> Option<&Condition> {
+    view.failed_replica()
+        .filter(|condition| condition.reason != Reason::ReplicaPending.as_str())
+}
+
+/// A paragraph about a problem of the state's replica, unless an obstacle reports it. A Workspace without changes has no
+/// such obstacle.
+fn describe_replica(workspace: &Workspace) -> String {
+    let view = StatusView::of(workspace);
+    let is_listed = |problem: &&Condition| {
+        let mut obstacles = view.current_obstacles().iter();
+        obstacles.any(|obstacle| obstacle.reason == problem.reason)
+    };
+    let Some(problem) = replica_problem(view).filter(|problem| !is_listed(problem)) else {
+        return String::new();
+    };
+    format!(
+        "The state is not replicated: {}\n{}\n",
+        escape_line(&problem.reason),
+        field("Cause:", &problem.message)
+    )
 }
 
 /// Describes the obstacles. If there are none, as with an older operator, it describes the `Ready` condition and any failure
@@ -94,7 +119,9 @@ fn describe_obstacles(workspace: &Workspace) -> String {
         Some(ReasonClass::Working(Work::Planning | Work::Applying | Work::Stopping)) => {
             "A run is in progress.\n"
         }
-        Some(ReasonClass::UpToDate) if source_failure.is_none() => "The Workspace is up to date.\n",
+        Some(ReasonClass::UpToDate) if source_failure.is_none() && replica_problem(view).is_none() => {
+            "The Workspace is up to date.\n"
+        }
         _ => "",
     };
 
@@ -409,6 +436,17 @@ Delayed: AwaitingWindow
             ]),
             "Workspace status: NoChanges: Details.\nThe source is not ready: SourceFailed: Details.\n"
         );
+    }
+
+    #[test]
+    fn a_problem_of_the_replica_is_reported_without_a_pending_plan() {
+        let describe =
+            |reason| describe_conditions(&[["Ready", "True", "NoChanges"], ["Replicated", "False", reason]]);
+        assert_eq!(
+            describe("ReplicaConflict"),
+            "The state is not replicated: ReplicaConflict\n  Cause:  Details.\n\nWorkspace status: NoChanges: Details.\n"
+        );
+        assert!(describe("ReplicaPending").starts_with("The Workspace is up to date."));
     }
 
     #[test]

@@ -10,7 +10,7 @@ use ashlar_githost::CommitStatus;
 use jiff::Timestamp;
 
 use super::{request::TrackedRequest, target::Targets};
-use crate::preview::{evaluation::Evaluation, tracker::PreviewTracker};
+use crate::preview::{entry, evaluation::Evaluation, tracker::PreviewTracker};
 
 #[derive(Default)]
 pub(crate) struct Memory {
@@ -94,6 +94,13 @@ impl Memory {
                 check_scope(request, targets, workspace)
             });
         });
+    }
+
+    /// See [`entry::retry_rejected`].
+    pub(crate) fn retry_rejected_previews(&mut self, now: Timestamp) {
+        for entry in self.open_mut().flat_map(|request| &mut request.status.workspaces) {
+            entry::retry_rejected(entry, now);
+        }
     }
 
     /// Ends the backoff of the reports that the host has rejected.

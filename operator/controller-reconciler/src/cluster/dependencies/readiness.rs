@@ -1,7 +1,10 @@
 //! Decides whether a dependency is ready for its dependents. Pure.
 
 use ashlar_api::{FINALIZER, Reason, Workspace, WorkspaceKey};
-use ashlar_controller_model::changes::change_set::{self, OUTPUT};
+use ashlar_controller_model::{
+    changes::change_set::{self, OUTPUT},
+    states::replica::awaits_comparison,
+};
 use ashlar_status::{ReasonClass, StatusView, Wait};
 use kube::ResourceExt;
 
@@ -25,6 +28,9 @@ pub(super) fn not_ready_reason(workspace: &Workspace, outputs: &[&str]) -> Optio
         Some(format!("is not ready ({:.64})", ready.reason))
     } else if ready.observed_generation != workspace.metadata.generation {
         Some("is not ready".to_owned())
+    } else if awaits_comparison(workspace) {
+        // For example, a suspended Workspace can be ready without the comparison.
+        Some("has not compared its state with its replica yet".to_owned())
     } else {
         None
     }

@@ -67,7 +67,7 @@ impl ServiceAccounts {
         namespace: &str,
         account: Option<&str>,
     ) -> kube::Result<Result<Client, InputError>> {
-        if let Some(problem) = self.rejection(namespace, account) {
+        if let Some(problem) = self.rejection("spec.serviceAccountName", namespace, account) {
             return Ok(Err(InputError::Invalid(problem)));
         }
         let Some(account) = account else {
@@ -94,32 +94,37 @@ impl ServiceAccounts {
         Ok(Err(InputError::missing_from(key, problem)))
     }
 
-    /// Why the installation does not allow this value of `spec.serviceAccountName`, or `None` if it does.
-    fn rejection(&self, namespace: &str, account: Option<&str>) -> Option<String> {
+    /// Why the installation does not allow this value of `field`, or `None` if it does.
+    pub(crate) fn rejection(&self, field: &str, namespace: &str, account: Option<&str>) -> Option<String> {
         let is_allowed = |account: &str| {
             self.allowed_names.is_empty() || self.allowed_names.iter().any(|name| name == account)
         };
 
         let problem = match (self.mode, account) {
             (ServiceAccountMode::Required, None) => {
-                "This installation requires spec.serviceAccountName. Set it to a ServiceAccount in this namespace."
+                format!("This installation requires {field}. Set it to a ServiceAccount in this namespace.")
             }
             (ServiceAccountMode::Disabled, Some(_)) => {
-                "spec.serviceAccountName is disabled. Remove it, or ask an administrator to set the chart value identity.serviceAccounts."
+                format!(
+                    "{field} is disabled. Remove it, or ask an administrator to set the chart value identity.serviceAccounts."
+                )
             }
             (_, Some(account)) if username(namespace, account) == self.operator => {
-                "spec.serviceAccountName names the operator's own ServiceAccount. Choose another."
+                format!("{field} names the operator's own ServiceAccount. Choose another.")
             }
             (_, Some(STORAGE_ACCOUNT)) => {
-                "spec.serviceAccountName names the account with which Jobs store states. Choose another."
+                format!("{field} names the account with which Jobs store states. Choose another.")
             }
             (_, Some(account)) if !is_allowed(account) => {
                 let names = self.allowed_names.join(", ");
-                return Some(format!("spec.serviceAccountName must be one of: {names}."));
+                format!(
+                    "{field} must be one of: {names}. To use {account:?}, ask an administrator to add it to the chart \
+                     value identity.allowedNames."
+                )
             }
             _ => return None,
         };
-        Some(problem.to_owned())
+        Some(problem)
     }
 }
 

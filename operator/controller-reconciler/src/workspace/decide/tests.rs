@@ -114,6 +114,9 @@ pub(crate) fn pending() -> Observation {
         intent: Default::default(),
         sync_wait: Default::default(),
         outputs_error: None,
+        awaits_comparison: false,
+        has_unfinished_cutover: false,
+        is_input_forbidden: false,
         replica: ObservedReplica::default(),
     }
 }

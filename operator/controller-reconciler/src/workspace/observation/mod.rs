@@ -74,12 +74,16 @@ pub(crate) struct Observation {
     pub(crate) has_unreadable_outputs: bool,
     /// Why the state or the inputs could not be read.
     pub(crate) unreadable: Option<String>,
+    /// Whether the API server forbids reading a referenced object. `unreadable` is then set too.
+    pub(crate) is_input_forbidden: bool,
 
     // The state.
     /// The stored state. It is meaningful only if [`Self::is_reliable`] holds.
     pub(crate) state: ObservedState,
     /// Whether plans use the state in the module's backend, because the Workspace has none.
     pub(crate) is_trial: bool,
+    /// Whether a cut-over has copied the state, but the mode is still `PlanOnly`.
+    pub(crate) has_unfinished_cutover: bool,
     /// The name of another existing Workspace that owns the state. `unreadable` is then set too.
     pub(crate) state_owner: Option<String>,
     /// Set if this Workspace, or one of its dependencies, waits to take over a state whose owner belongs to the same
@@ -91,8 +95,11 @@ pub(crate) struct Observation {
     /// Set if the last run found the state locked.
     pub(crate) lock: Option<LockWait>,
     pub(crate) replica: ObservedReplica,
+    /// Whether the state may be outdated, because the Workspace did not create it and has yet to compare it with the
+    /// replica.
+    pub(crate) awaits_comparison: bool,
     /// Why the outputs Secret or ConfigMap is not up to date.
-    pub(crate) outputs_error: Option<String>,
+    pub(crate) outputs_error: Option<OutputsFailure>,
 
     // The latest plan, and the decisions of users and policies about it.
     /// The latest plan. It can be pending, empty or applied.
@@ -175,6 +182,26 @@ pub(crate) struct ObservedReplica {
     pub(crate) is_unreachable: bool,
     /// Set if it has another writer's state or lock.
     pub(crate) other_writer: Option<Problem>,
+    /// Why it is unreachable, or why its settings are invalid.
+    pub(crate) error: Option<String>,
+}
+
+/// Why the outputs Secret or ConfigMap could not be written.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct OutputsFailure {
+    pub(crate) message: String,
+    pub(crate) cause: OutputsCause,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum OutputsCause {
+    /// A request failed, and may succeed later.
+    Request,
+    /// The spec conflicts with the outputs, with an existing object, or with the installation.
+    Spec,
+    /// The API server rejected the write. If the Workspace has a ServiceAccount, the value is the option of
+    /// `kubectl ashlar onboard` that permits the write.
+    Forbidden(Option<String>),
 }
 
 /// An Operation that edits the state.

@@ -7,11 +7,12 @@
 //!
 //! The stages of `observe` call each function here separately.
 
-use ashlar_api::{PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{Mode, PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::run::request::RunSettings;
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 
+use super::stored::Stored;
 use crate::{resolve::Resolution, workspace::observation::ObservedState};
 
 /// During a trial, adds the backend to the input digest. The trial's plan then becomes invalid if the backend changes,
@@ -29,6 +30,14 @@ pub(super) fn track_trial(
         let trial = json!(["trial", current.status.digest, spec.backend()]);
         current.status.digest = keys.keyed_hash(trial.to_string().as_bytes());
     }
+}
+
+/// Whether an Operation has copied the state from the backend, but the edit of the spec that ends the trial is missing.
+/// That happens if the plugin stops waiting for the approval, or if a GitOps tool manages the spec.
+pub(super) fn is_cutover_unfinished(spec: &WorkspaceSpec, status: &WorkspaceStatus, stored: &Stored) -> bool {
+    let is_copied =
+        stored.state.is_own() && !stored.completed.is_empty() && status.last_applied_plan.is_none();
+    spec.mode == Mode::PlanOnly && spec.backend().is_some() && is_copied
 }
 
 /// After an edit of the spec, clears a failure that a change to `spec.state` can fix, which ends its backoff. The input

@@ -10,6 +10,7 @@
 //! | `protections` | The protections in which a Workspace differs from the current owner of its state |
 //! | `backend` | A state that is still in the module's backend |
 //! | `replica` | The copy of the state in an external backend |
+//! | `comparison` | The first comparison of a restored state with that copy |
 //! | `annotations` | Requests to reconcile |
 //! | `freshness` | When the source must be fetched again |
 //! | `drift` | When drift is checked, and whether its correction needs approval |
@@ -23,6 +24,7 @@
 
 pub(super) mod annotations;
 mod backend;
+mod comparison;
 pub(super) mod continuation;
 pub(super) mod drift;
 pub(super) mod freshness;
@@ -227,7 +229,7 @@ fn publishes_outputs(observed: &Observation) -> bool {
         observed.state.is_own() || is_in_sync
     };
 
-    observed.is_reliable() && !observed.suspended && is_wanted
+    observed.is_reliable() && !observed.suspended && !observed.awaits_comparison && is_wanted
 }
 
 #[cfg(test)]
@@ -262,6 +264,7 @@ mod tests {
                 draining: false,
                 keys: OperatorKey::new([1; 32]).workspace("uid"),
                 capabilities: &Default::default(),
+                service_accounts: &Default::default(),
                 admission: &Default::default(),
                 workspace,
             };

@@ -148,6 +148,9 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
         has_unplanned_dependencies: false,
         has_unreadable_outputs: false,
         outputs_error: None,
+        awaits_comparison: false,
+        has_unfinished_cutover: false,
+        is_input_forbidden: false,
     }
 }
 

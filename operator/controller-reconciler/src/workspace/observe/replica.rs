@@ -105,7 +105,7 @@ fn merge_report(
     retry: Duration,
     now: Timestamp,
 ) {
-    // A `Pending` report means that the run was stopped before it had a result. An earlier problem may therefore
+    // A `Pending` report means that the run was stopped, or only compared the states. An earlier problem may
     // persist, so the status stays as it is, and the check remains due.
     if report.phase == ReplicaPhase::Pending && has_problem(replica) {
         return;
@@ -172,14 +172,17 @@ pub(crate) fn observe(
     token: Option<&str>,
     has_access: bool,
 ) -> ObservedReplica {
-    let Some(token) = token.filter(|_| !observed.is_read_only()) else {
+    // A read-only mode never writes the replica, and reads it only for the first comparison.
+    let only_compares = observed.is_read_only() && observed.awaits_comparison;
+    let Some(token) = token.filter(|_| only_compares || !observed.is_read_only()) else {
         *status = None;
         return ObservedReplica::default();
     };
     status.take_if(|replica| settings_hash(&replica.checked_for) != settings_hash(token));
 
     let state = &observed.state;
-    if observed.inputs.is_none() || !observed.is_reliable() || state.foreign || state.awaits_move {
+    let is_usable = (only_compares || !state.foreign) && !state.awaits_move;
+    if observed.inputs.is_none() || !observed.is_reliable() || !is_usable {
         return ObservedReplica::default();
     }
 
@@ -229,6 +232,8 @@ pub(crate) fn observe(
         has_untried_write: has_access && is_untried && replica.phase != ReplicaPhase::Current,
         is_unreachable: replica.phase == ReplicaPhase::Unreachable,
         other_writer: other_writer(replica),
+        error: matches!(replica.phase, ReplicaPhase::Unreachable | ReplicaPhase::Invalid)
+            .then(|| replica.message.clone()),
     }
 }
 

@@ -16,6 +16,7 @@ use ashlar_controller_model::{
         message::truncate_to,
         warnings::{MAX_WARNINGS, bounded},
     },
+    settings::inputs::InputError,
 };
 use ashlar_policy::{Rules, window_mistakes};
 use ashlar_state::OutputState;
@@ -45,6 +46,8 @@ pub(crate) struct WarningFacts<'a> {
     /// The outputs that this Workspace may read from each dependency. `None` while a dependency is not ready.
     pub(crate) dependency_outputs: Option<&'a OutputNames>,
     pub(crate) missing_repository: Option<&'a str>,
+    /// Why the installation rejects `spec.pullRequests`.
+    pub(crate) preview_error: Option<InputError>,
     /// The downloaded modules of the current source. `None` while the inputs are incomplete.
     pub(crate) modules: Option<&'a [ModulePin]>,
 }
@@ -86,6 +89,9 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Warni
     let mut lasting = optional_outputs(spec, &previous, facts);
     texts.extend(lasting.iter().map(describe));
     texts.extend(facts.missing_repository.map(describe_missing_repository));
+    if let Some(error) = &facts.preview_error {
+        texts.push(format!("Every preview of a pull request fails. {error}"));
+    }
     texts.extend(withheld_outputs(status));
 
     let mut candidates = outputs(spec, status, facts);
@@ -366,6 +372,7 @@ mod tests {
                 missing_dependencies: &[],
                 dependency_outputs: outputs,
                 missing_repository: None,
+                preview_error: None,
                 modules: None,
             };
             let mut status = previous.clone();

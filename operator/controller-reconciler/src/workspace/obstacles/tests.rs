@@ -29,7 +29,9 @@ use crate::{
     workspace::{
         decide::{decide, tests::pending},
         decision::{Decision, Idle},
-        observation::{Correction, Failure, Freshness, LockWait, ObservedSource},
+        observation::{
+            Correction, Failure, Freshness, LockWait, ObservedSource, OutputsCause, OutputsFailure,
+        },
     },
 };
 
@@ -206,11 +208,14 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("inputs", Reason::SourceFailed, Effect::Delay, |o| o.inputs = Some(Err(InputError::SourceFailed("It failed.".to_owned()))), restore_inputs),
     ("replica", Reason::ReplicaLocked, Effect::Delay, |o| o.replica.other_writer = Some(problem(Reason::ReplicaLocked)), |o| o.replica.other_writer = None),
     ("replica", Reason::ReplicaConflict, Effect::Delay, |o| o.replica.other_writer = Some(problem(Reason::ReplicaConflict)), |o| o.replica.other_writer = None),
+    ("replica", Reason::Progressing, Effect::Delay, restore, |o| o.awaits_comparison = false),
+    ("replica", Reason::BackendFailed, Effect::Delay, |o| { restore(o); o.replica.error = Some("It failed.".to_owned()) }, |o| o.awaits_comparison = false),
+    ("replica", Reason::ReplicaConflict, Effect::Delay, |o| { restore(o); o.replica.other_writer = Some(problem(Reason::ReplicaConflict)) }, |o| (o.awaits_comparison, o.replica.other_writer) = (false, None)),
     ("successor", Reason::Progressing, Effect::Delay, |o| { destroy(o); o.successor_deadline = Some(later()) }, |o| o.now = later()),
     ("successor", Reason::Progressing, Effect::Delay, |o| { destroy(o); o.intent = Intent::Behind { owner: ObjectKey::new("Application", "argocd", "new"), until: later() } }, |o| o.intent = Intent::Removed),
     ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.finalization) = (true, Some(Err("It failed.".to_owned()))) }, |o| o.finalization = None),
     ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.unread_rejections) = (true, Some("It failed.".to_owned())) }, |o| o.unread_rejections = None),
-    ("outputs", Reason::OutputsFailed, Effect::Delay, |o| { o.plan.as_mut().unwrap().standing = Standing::Applied; o.outputs_error = Some("It failed.".to_owned()) }, |o| o.outputs_error = None),
+    ("outputs", Reason::OutputsFailed, Effect::Delay, |o| { o.plan.as_mut().unwrap().standing = Standing::Applied; o.outputs_error = Some(OutputsFailure { message: "It failed.".to_owned(), cause: OutputsCause::Request }) }, |o| o.outputs_error = None),
     ("unconfirmed", Reason::UpdateUnconfirmed, Effect::Deny, |o| { o.plan.as_mut().unwrap().standing = Standing::Applied; o.state.unconfirmed = vec!["a.b".to_owned()] }, |o| o.state.unconfirmed.clear()),
     ("lock", Reason::LockHeld, Effect::Delay, |o| o.lock = Some(LockWait { lock: Box::new(HeldLock { message: "It is locked.".to_owned(), ..HeldLock::default() }), until: later() }), |o| o.lock = None),
 ];
@@ -231,6 +236,12 @@ fn fail(observed: &mut Observation, reason: Reason) {
 
 fn delete(observed: &mut Observation) {
     observed.plan.as_mut().unwrap().deletes = true;
+}
+
+/// A restored Workspace whose plan is empty.
+fn restore(observed: &mut Observation) {
+    observed.plan.as_mut().unwrap().standing = Standing::Empty;
+    observed.awaits_comparison = true;
 }
 
 fn restore_inputs(observed: &mut Observation) {

@@ -50,6 +50,7 @@ use crate::{
     cluster::{
         decisions::{approvals, operations, policies},
         dependencies,
+        inputs::service_accounts::ServiceAccounts,
         namespaces::terminating_uid,
         requests::api_errors::failed_to,
         watches::index::ObjectKey,
@@ -81,6 +82,7 @@ pub(crate) struct Subject<'a> {
     pub(super) draining: bool,
     pub(super) keys: WorkspaceKeys,
     pub(super) capabilities: &'a Capabilities,
+    pub(super) service_accounts: &'a ServiceAccounts,
     pub(super) admission: &'a crate::policy::Admission,
 }
 
@@ -234,6 +236,7 @@ pub(super) async fn read_snapshot<'a>(
         draining,
         keys: context.key.workspace(&reference.uid),
         capabilities: &context.options.capabilities,
+        service_accounts: &context.options.service_accounts,
         admission: &context.options.admission,
         reference,
     };

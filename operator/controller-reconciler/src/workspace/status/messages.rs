@@ -23,7 +23,7 @@ pub(super) fn with_refresh_notice(message: &str, status: &WorkspaceStatus) -> St
 }
 
 /// Appends a sentence for each limitation of the latest plan: a minimal refresh, a state that is still in an external
-/// backend, a restriction to some actions or addresses, and deferred changes.
+/// backend, an unfinished cut-over, a restriction to some actions or addresses, and deferred changes.
 pub(super) fn with_limits(message: &str, status: &WorkspaceStatus, observed: &Observation) -> String {
     let mut message = with_refresh_notice(message, status);
     let Some(plan) = &status.plan else { return message };
@@ -34,6 +34,12 @@ pub(super) fn with_limits(message: &str, status: &WorkspaceStatus, observed: &Ob
         message += &format!(
             " The state was read from {}; `{}` takes it over.",
             backend.location,
+            observed.command("cutover", &[])
+        );
+    }
+    if observed.has_unfinished_cutover {
+        message += &format!(
+            " The cut-over is not finished; repeat `{}` with its options.",
             observed.command("cutover", &[])
         );
     }

@@ -226,6 +226,9 @@ impl RemoteStateReader for RemoteStates {
                         "The state {suffix:?} is not the one in its Workspace's status. Check that Workspace."
                     ));
                 }
+                if producer.awaits_comparison {
+                    return Err(shared::may_be_outdated(&format!("The state {suffix:?}")));
+                }
                 StateOutputs::of(&stored, &producer.withheld)?
             }
             Ok(None) => return Ok(last_known),

@@ -23,7 +23,7 @@ use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
 use ashlar_runner::{WriteOutcome, until_stopped, with_evaluation_limits};
 use ashlar_state::{State, portable_file};
-use ashlar_store::kube::KubeStore;
+use ashlar_store::kube::{KubeStore, peek, peek_replica_record};
 use ashlar_value::Dialect;
 use tokio::{
     sync::Notify,
@@ -72,9 +72,20 @@ impl<'a> Replica<'a> {
         inputs: &RunInputs,
         credentials: &'a Credentials,
     ) -> Option<Result<Self, ReplicaReport>> {
-        if session.settings.replica.is_none() || session.history.is_read_only {
+        if session.history.is_read_only {
             return None;
         }
+        Self::open_to_compare(session, bundle, inputs, credentials)
+    }
+
+    /// Like [`Self::open`], but also in a read-only mode, in which the caller may use only [`Self::compare`].
+    pub(super) fn open_to_compare(
+        session: &'a RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &'a Credentials,
+    ) -> Option<Result<Self, ReplicaReport>> {
+        session.settings.replica.as_ref()?;
 
         let external = ExternalState::replica(session, bundle, inputs, credentials);
         Some(external.map_err(backend_problem).and_then(|external| {
@@ -128,12 +139,39 @@ impl<'a> Replica<'a> {
             }
         }
 
+        self.require_unlocked(lock)?;
+        Ok((object, ledger))
+    }
+
+    /// Like [`Self::check`], but needs no lock and writes nothing.
+    pub(super) async fn compare(&self) -> Result<ReplicaReport, ReplicaReport> {
+        let Contents { object, lock } = self.read().await?;
+        if let Some(object) = object {
+            let client = self.session.client();
+            let unreadable = |diags| self.store_problem(&diags);
+            let slot = self.session.slot().map_err(unreadable)?;
+            let own = peek(client, &slot).await.map_err(unreadable)?;
+            let ledger = Ledger::parse(peek_replica_record(client, &slot).await.map_err(unreadable)?);
+
+            if !ledger.contains(&Version::of(self.external.location(), &object.bytes))
+                && let Some(found) = loss(&object.bytes, &own.state)
+            {
+                return Err(self.conflict(&found));
+            }
+        }
+
+        self.require_unlocked(lock)?;
+        Ok(checked(self.problem(ReplicaPhase::Pending, String::new())))
+    }
+
+    fn require_unlocked(&self, lock: Result<Option<String>, BackendError>) -> Result<(), ReplicaReport> {
         let Some(holder) = lock.map_err(|error| self.located(backend_problem(error)))? else {
-            return Ok((object, ledger));
+            return Ok(());
         };
         let message = format!(
-            "The replica {location} is locked by {holder}. Applies wait until the lock is released. If that run has ended, \
-             use `terraform force-unlock`."
+            "The replica {} is locked by {holder}. Applies wait until the lock is released. If that run has ended, \
+             use `terraform force-unlock`.",
+            self.external.location()
         );
         Err(self.problem(ReplicaPhase::Locked, message))
     }
@@ -160,15 +198,16 @@ impl<'a> Replica<'a> {
         let location = self.external.location();
         for _ in 0..MAX_WRITE_ATTEMPTS {
             let (found, mut ledger) = self.check(store, &own).await?;
-            self.require_plaintext()?;
+            self.require_plaintext().map_err(checked)?;
 
             // Store the hash first. After a crash, the write would otherwise look like another writer's.
             ledger.add_written(Version::of(location, &bytes));
-            self.save(store, &ledger).await?;
+            self.save(store, &ledger).await.map_err(checked)?;
 
             // Equal content is written too, because an interrupted write can leave an outdated DynamoDB digest.
             let write = self.external.write(&bytes, found.as_ref());
-            if matches!(self.wait(TRANSFER_TIMEOUT, write).await?, WriteOutcome::Written) {
+            let outcome = self.wait(TRANSFER_TIMEOUT, write).await.map_err(checked)?;
+            if matches!(outcome, WriteOutcome::Written) {
                 return Ok(self.current(&own));
             }
         }
@@ -227,10 +266,7 @@ impl<'a> Replica<'a> {
             "The state is not replicated, because {encryption} would not protect the replica. To write it in plain text, set \
              spec.state.replica.allowPlaintext to true."
         );
-        Err(ReplicaReport {
-            is_checked: true,
-            ..self.problem(ReplicaPhase::Invalid, message)
-        })
+        Err(self.problem(ReplicaPhase::Invalid, message))
     }
 
     async fn save(&self, store: &KubeStore, ledger: &Ledger) -> Result<(), ReplicaReport> {
@@ -288,6 +324,14 @@ impl<'a> Replica<'a> {
             former_location: self.former_location.get().cloned(),
             ..report
         }
+    }
+}
+
+/// Marks a report that follows a check without a conflict.
+fn checked(report: ReplicaReport) -> ReplicaReport {
+    ReplicaReport {
+        is_checked: true,
+        ..report
     }
 }
 

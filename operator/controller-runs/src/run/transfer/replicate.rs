@@ -1,4 +1,5 @@
-//! The run that checks the replica between applies, and updates it if it is behind the stored state.
+//! The run that checks the replica between applies, and updates it if it is behind the stored state. In a
+//! read-only mode, it only compares the two.
 //!
 //! The *replica* is the copy of the state in an object store, which `spec.state.replica` selects.
 
@@ -31,7 +32,13 @@ pub(in crate::run) async fn run(
         .await
         .ok_or(RunError::Abandoned)??;
 
-    let replica = match Replica::open(session, &access.bundle, &params.inputs, &access.credentials) {
+    let replica = match Replica::open_to_compare(session, &access.bundle, &params.inputs, &access.credentials)
+    {
+        Some(Ok(replica)) if session.history.is_read_only => Some(
+            Box::pin(replica.compare())
+                .await
+                .unwrap_or_else(|problem| problem),
+        ),
         Some(Ok(replica)) => Some(Box::pin(update(session, &replica, is_current)).await?),
         Some(Err(problem)) => Some(problem),
         None => None,

@@ -4,9 +4,10 @@
 
 use anyhow::{Context, ensure};
 use ashlar_api::{
-    AUTHOR, BackendType, HCP_CUTOVER_ADVICE, Mode, OperationPhase, OperationType, ReplicaPhase, Standing,
-    Workspace, escape_message, to_yaml,
+    AUTHOR, BackendType, HCP_CUTOVER_ADVICE, Mode, OperationPhase, OperationType, Reason, ReplicaPhase,
+    Standing, Workspace, escape_message, plugin_command, to_yaml,
 };
+use ashlar_client::workspace::key;
 use ashlar_status::{StatusView, released_text::hcp_cutover};
 use kube::{
     Api, Client, ResourceExt,
@@ -137,7 +138,7 @@ async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Re
     let is_plan_only = workspace.spec.mode == Mode::PlanOnly;
     if has_state(workspace) {
         let has_started = |phase| matches!(phase, OperationPhase::Running | OperationPhase::Succeeded);
-        let is_copy = transfer.find(workspace, has_started).await?.is_some();
+        let is_copy = is_unfinished(workspace) || transfer.find(workspace, has_started).await?.is_some();
         ensure!(
             is_copy || !is_plan_only,
             "Workspace {name:?} already has a state in its Secret, which a cut-over never replaces. To \
@@ -161,6 +162,15 @@ async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Re
         return Ok(());
     }
     transfer.copy(workspace).await
+}
+
+/// Whether the operator names this command as the next step. The Operation that copied the state may be gone, or may
+/// not come from the plugin.
+fn is_unfinished(workspace: &Workspace) -> bool {
+    let command = plugin_command("cutover", &key(workspace), &[]);
+    let mut obstacles = StatusView::of(workspace).current_obstacles().iter();
+    obstacles
+        .any(|obstacle| obstacle.reason == Reason::PlanOnly.as_str() && obstacle.commands.contains(&command))
 }
 
 /// Returns a warning, unless the trial's latest plan shows that the configuration matches the state.

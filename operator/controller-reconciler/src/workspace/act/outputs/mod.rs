@@ -33,13 +33,14 @@ use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
 use serde::{Serialize, de::DeserializeOwned};
 
 use self::{anchor::Anchor, handover::OUTPUTS_OF};
-use crate::workspace::{context::Context, observe::Observed};
+use crate::workspace::{
+    context::Context,
+    observation::{OutputsCause, OutputsFailure},
+    observe::Observed,
+};
 
 /// An annotation that lists the keys of the labels that came from the spec, so that they can be removed later.
 const OWN_LABELS: &str = "ashlar.dev/output-labels";
-
-const ONBOARD_ADVICE: &str = " If the Secret comes from kubectl ashlar onboard, apply that manifest again. A sync that waits for \
-                              this Workspace must be terminated first.";
 
 /// A Secret or a ConfigMap.
 trait OutputObject:
@@ -51,16 +52,20 @@ trait OutputObject:
     + Serialize
     + DeserializeOwned
 {
-    /// Text that is appended to the error message if the ServiceAccount may not create the object.
-    const FORBIDDEN_ADVICE: &str;
+    /// The option of `kubectl ashlar onboard` that lets a Workspace's ServiceAccount write the object.
+    fn onboard_option(workspace: &str, name: &str) -> String;
 }
 
 impl OutputObject for Secret {
-    const FORBIDDEN_ADVICE: &str = ONBOARD_ADVICE;
+    fn onboard_option(workspace: &str, name: &str) -> String {
+        format!("--output-secret {workspace}:{name}")
+    }
 }
 
 impl OutputObject for ConfigMap {
-    const FORBIDDEN_ADVICE: &str = "";
+    fn onboard_option(_: &str, name: &str) -> String {
+        format!("--output-configmap {name}")
+    }
 }
 
 /// For whom, and how, the output objects are written.
@@ -71,6 +76,8 @@ struct Publication<'a> {
     anchor: Option<&'a Anchor>,
     /// Whether the Workspace is being deleted. It then only restores missing objects, and does not become their owner.
     is_deleted: bool,
+    /// Whether the objects are written as the Workspace's ServiceAccount.
+    has_account: bool,
 }
 
 impl Publication<'_> {
@@ -100,22 +107,43 @@ impl Publication<'_> {
         }
     }
 
-    /// The message for the status. `problem` is a phrase that follows the object's name.
-    fn error<K: OutputObject>(&self, name: &str, problem: &str) -> String {
+    /// `problem` is a phrase that follows the object's name.
+    fn error<K: OutputObject>(&self, name: &str, problem: &str, cause: OutputsCause) -> OutputsFailure {
         let namespace = &self.workspace.namespace;
-        format!(
+        let message = format!(
             "Failed to write outputs: {} \"{namespace}/{name}\" {problem}.",
             K::kind(&())
-        )
+        );
+        OutputsFailure { message, cause }
     }
 
-    fn request_error<K: OutputObject>(&self, name: &str, cause: &kube::Error) -> String {
-        self.error::<K>(name, &format!("could not be written: {}", api_error(cause)))
+    fn request_error<K: OutputObject>(&self, name: &str, error: &kube::Error) -> OutputsFailure {
+        let cause = if is_forbidden(error) {
+            let option = || K::onboard_option(&self.workspace.name, name);
+            OutputsCause::Forbidden(self.has_account.then(option))
+        } else {
+            OutputsCause::Request
+        };
+        self.error::<K>(
+            name,
+            &format!("could not be written: {}", api_error(error)),
+            cause,
+        )
     }
 }
 
-/// Writes the output objects, and makes the anchor their owner. The error is a message for the status.
-pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<(), String> {
+fn failed_request(message: String) -> OutputsFailure {
+    let cause = OutputsCause::Request;
+    OutputsFailure { message, cause }
+}
+
+fn invalid_spec(message: String) -> OutputsFailure {
+    let cause = OutputsCause::Spec;
+    OutputsFailure { message, cause }
+}
+
+/// Writes the output objects, and makes the anchor their owner.
+pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<(), OutputsFailure> {
     let workspace = &observed.reference;
     let observation = &observed.observation;
     let Some(spec) = &observed.workspace.spec.outputs else {
@@ -129,6 +157,7 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
         spec,
         anchor: if owns_state { anchor.as_ref() } else { None },
         is_deleted: observation.deleting,
+        has_account: observed.workspace.spec.service_account_name.is_some(),
     };
     let written = Box::pin(write_objects(context, observed, &publication)).await;
 
@@ -150,11 +179,11 @@ async fn write_objects(
     context: &Context,
     observed: &Observed,
     publication: &Publication<'_>,
-) -> Result<(), String> {
+) -> Result<(), OutputsFailure> {
     let Some(outputs) = &observed.outputs else {
         return Ok(());
     };
-    data::check(publication.spec, outputs)?;
+    data::check(publication.spec, outputs).map_err(invalid_spec)?;
 
     let write_with = async |client: &Client| {
         let accounts = &context.options.service_accounts;
@@ -162,8 +191,8 @@ async fn write_objects(
         let client = accounts
             .client(client, &publication.workspace.namespace, account)
             .await
-            .map_err(|error| api_error(&error))?
-            .map_err(|error| error.to_string())?;
+            .map_err(|error| failed_request(api_error(&error)))?
+            .map_err(|error| invalid_spec(error.to_string()))?;
 
         // A failure of the Secret does not prevent the ConfigMap.
         let secret = write_secret(&client, publication, outputs).await;
@@ -183,7 +212,7 @@ async fn write_secret(
     client: &Client,
     publication: &Publication<'_>,
     outputs: &BTreeMap<Arc<str>, OutputState>,
-) -> Result<(), String> {
+) -> Result<(), OutputsFailure> {
     let Some(target) = &publication.spec.secret_ref else {
         return Ok(());
     };
@@ -201,7 +230,7 @@ async fn write_config_map(
     publication: &Publication<'_>,
     outputs: &BTreeMap<Arc<str>, OutputState>,
     observed: &Observed,
-) -> Result<(), String> {
+) -> Result<(), OutputsFailure> {
     let Some(target) = &publication.spec.config_map_ref else {
         return Ok(());
     };
@@ -231,7 +260,7 @@ async fn write<K: OutputObject>(
     publication: &Publication<'_>,
     name: &str,
     fill: impl FnOnce(&mut K),
-) -> Result<(), String> {
+) -> Result<(), OutputsFailure> {
     let workspace = publication.workspace;
     let api: Api<K> = Api::namespaced(client.clone(), &workspace.namespace);
     let failed = |cause| publication.request_error::<K>(name, &cause);
@@ -241,10 +270,11 @@ async fn write<K: OutputObject>(
         if publication.is_deleted {
             return Ok(());
         }
-        if !publication.may_write(found).await? {
+        if !publication.may_write(found).await.map_err(failed_request)? {
             return Err(publication.error::<K>(
                 name,
                 "already exists and does not belong to this Workspace. Delete it, or choose another name in spec.outputs",
+                OutputsCause::Spec,
             ));
         }
     }
@@ -279,7 +309,7 @@ async fn create<K: OutputObject>(
     api: &Api<K>,
     publication: &Publication<'_>,
     mut object: K,
-) -> Result<(), String> {
+) -> Result<(), OutputsFailure> {
     let mut owners = Vec::new();
     if !publication.is_deleted {
         owners.push(publication.workspace.owner_reference());
@@ -292,15 +322,10 @@ async fn create<K: OutputObject>(
     }
 
     object.meta_mut().owner_references = Some(owners);
-    let Err(cause) = api.create(&post_params(), &object).await else {
-        return Ok(());
-    };
-
-    let mut message = publication.request_error::<K>(&object.name_any(), &cause);
-    if is_forbidden(&cause) {
-        message += K::FORBIDDEN_ADVICE;
-    }
-    Err(message)
+    let created = api.create(&post_params(), &object).await;
+    created
+        .map(drop)
+        .map_err(|error| publication.request_error::<K>(&object.name_any(), &error))
 }
 
 /// Writes an adopted object with the Workspace as its owner. Returns false if the ServiceAccount may not change the owners.
@@ -382,6 +407,7 @@ mod tests {
             spec: &Outputs::default(),
             anchor: None,
             is_deleted: false,
+            has_account: false,
         };
         write(&client, &publication, "out", fill).await.unwrap();
         api.get("configmaps/out").unwrap()

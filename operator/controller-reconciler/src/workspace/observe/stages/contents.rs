@@ -35,6 +35,8 @@ pub(crate) struct Resolved {
     pub(crate) inputs: Option<Result<String, InputError>>,
     /// The first thing that could not be read.
     pub(crate) unreadable: Option<String>,
+    /// Whether the API server forbids reading a referenced object.
+    pub(crate) is_input_forbidden: bool,
     /// A copy of the referenced objects, to be stored for a later destroy.
     pub(crate) retainable: Option<RetainedInputs>,
     pub(crate) has_unreadable_outputs: bool,
@@ -86,7 +88,10 @@ pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, content
                 {
                     found.inputs = Some(Err(error.to_missing_input()));
                 }
-                Err(error) => found.add_error(error.to_string()),
+                Err(error) => {
+                    found.is_input_forbidden = error.is_forbidden();
+                    found.add_error(error.to_string());
+                }
             }
         }
     }

@@ -26,7 +26,7 @@ use crate::{
     workspace::{
         memo::Memo,
         observation::{Failure, Observation, ObservedOperation, ObservedPlan, ObservedReplica},
-        observe::{drift, holds, ordering, replica, stored::Stored},
+        observe::{backend, comparison, drift, holds, ordering, replica, stored::Stored},
         operations::queue::Queue,
         read::{Subject, gitops::successor_deadline, has_finalizer},
         suspension::verdict::{self, SuspensionState},
@@ -99,10 +99,12 @@ pub(crate) fn collect(
         is_new_to_flux: stored.record.baseline.is_new_to_flux(&spec.plan) && spec.source.source_ref.is_some(),
         has_unreadable_outputs: resolved.has_unreadable_outputs,
         unreadable: resolved.unreadable.clone(),
+        is_input_forbidden: resolved.is_input_forbidden,
 
         // The state.
         state: stored.state.clone(),
         is_trial: status.backend.is_some(),
+        has_unfinished_cutover: backend::is_cutover_unfinished(spec, status, stored),
         state_owner: stored.other_owner.clone(),
         awaited_prune: neighbors.awaited_prune.clone(),
         conflict: stored.conflict.clone(),
@@ -145,6 +147,7 @@ pub(crate) fn collect(
         intent: neighbors.intent.clone(),
 
         // These depend on the observation, and are set later.
+        awaits_comparison: false,
         replica: ObservedReplica::default(),
         outputs_error: None,
         sync_wait: Default::default(),
@@ -158,12 +161,20 @@ pub(crate) fn collect(
     }
     observation.requested |= failed_before_restart(&observation, memo);
 
+    comparison::track(status, workspace, &observation);
+    observation.awaits_comparison = comparison::is_awaited(status);
+
     annotations.replica_check = replica::check_token(workspace, observation.inputs_digest(), keys);
     let token = annotations.replica_check.as_deref();
     // Writing the state's replica takes a run, which needs a configuration and credentials.
     let has_files = observation.inputs_digest().is_some() || observation.last_applied.is_some();
     let has_access = has_files && run_inputs.is_some();
     observation.replica = replica::observe(&mut status.replica, &observation, token, has_access);
+    // In a read-only mode, only the record of the comparison shows its result. If an older CRD drops that record, the
+    // comparison would be repeated without a pause.
+    if observation.is_read_only() && !workspace.status.as_ref().is_some_and(comparison::is_awaited) {
+        observation.replica.check_at = None;
+    }
 
     observation
 }

@@ -5,7 +5,7 @@
 use ashlar_api::{Reason, Workspace, WorkspaceStatus};
 
 use crate::workspace::{
-    observe::{backend, continuation, drift, replica},
+    observe::{backend, comparison, continuation, drift, replica},
     read::Subject,
     status::{applied, outdated_crd, run_result::merge_result},
 };
@@ -29,6 +29,7 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     {
         merge_result(&mut status, &run.info, result, spec, schedule, now);
         replica::merge_result(&mut status, &run.info, result, schedule.retry, now);
+        comparison::merge_result(&mut status, run);
         if let Ok(outcome) = &result.outcome {
             continuation::merge_outcome(&mut status, outcome, keys);
         }

@@ -6,7 +6,7 @@
 //! observation.
 
 use ashlar_api::{PlanKind, Standing, UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::run::request::HandledAnnotations;
+use ashlar_controller_model::{run::request::HandledAnnotations, settings::inputs::InputError};
 use ashlar_policy::Rules;
 use kube::ResourceExt;
 
@@ -17,6 +17,7 @@ use crate::{
         self, Findings, attribution, authorship,
         pending_plan::{PendingPlan, ReportedResults},
     },
+    resolve::preview,
     workspace::{
         observation::{Correction, ObservedSource},
         observe::{
@@ -217,8 +218,23 @@ fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved
             .is_none()
             .then_some(&resolved.dependency_outputs),
         missing_repository: resolved.missing_repository.as_deref(),
+        preview_error: preview_error(subject),
         modules: resolution.current.is_ok().then_some(modules),
     };
 
     warnings::find(&workspace.spec, status, &facts).store(status);
+}
+
+/// Why the installation rejects every preview of the Workspace.
+fn preview_error(subject: &Subject<'_>) -> Option<InputError> {
+    let spec = &subject.workspace.spec;
+    let settings = spec.pull_requests.as_ref()?;
+    let limits = (subject.capabilities.previews, &subject.capabilities.jobs);
+
+    let is_fork = false;
+    preview::spec(spec, settings, limits, is_fork)
+        .and_then(|_| {
+            preview::check_account(settings, subject.service_accounts, &subject.reference.namespace)
+        })
+        .err()
 }

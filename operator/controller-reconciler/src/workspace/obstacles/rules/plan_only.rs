@@ -8,6 +8,10 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    if observed.has_unfinished_cutover && observed.is_converging() {
+        return vec![unfinished_cutover(observed)];
+    }
+
     let has_plan = observed
         .pending_plan()
         .is_some_and(|plan| plan.kind != PlanKind::Operation);
@@ -25,6 +29,18 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 
     // The next step is never an apply in this mode, so the obstacle only explains that.
     vec![Obstacle::denial(Stops::Nothing, Reason::PlanOnly, message).remedy(Remover::Editor, remedy)]
+}
+
+/// This is listed even without a pending plan, because no tool manages the infrastructure until the cut-over ends.
+fn unfinished_cutover(observed: &Observation) -> Obstacle {
+    let message = "The cut-over is not finished. The state was copied, but spec.mode is still PlanOnly, so Ashlar applies \
+                   no plan and does not update the backend.";
+    let remedy = "Stop applying with Terraform, and repeat the cut-over with its options, such as --replica. The command \
+                  sets spec.mode to Manage, or prints the edit to commit.";
+    Obstacle {
+        commands: vec![observed.command("cutover", &[])],
+        ..Obstacle::denial(Stops::Nothing, Reason::PlanOnly, message).remedy(Remover::Editor, remedy)
+    }
 }
 
 #[cfg(test)]

@@ -10,6 +10,9 @@ use crate::workspace::{
     obstacles::obstacle::{Obstacle, Stops},
 };
 
+const GRANT_REMEDY: &str = "Grant the permission, or correct the reference. If the ServiceAccount comes from kubectl ashlar \
+                            onboard, repeat that command with --secret for each Secret. The operator then retries.";
+
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     // This rule does not stop the removal of a deleted Workspace that destroys nothing.
     if observed.task() == Task::Release {
@@ -23,6 +26,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 
     let obstacle = Obstacle::transient(Stops::Work, Reason::Unreadable, error);
     match &observed.state_owner {
+        None if observed.is_input_forbidden => vec![obstacle.remedy(Remover::Administrator, GRANT_REMEDY)],
         None => vec![obstacle],
         Some(owner) => vec![Obstacle {
             reason: Reason::AwaitingHandover,

@@ -11,8 +11,11 @@ use ashlar_controller_model::{
     kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef},
     reporting::message::{api_error, format_errors},
     run::job::{self, key},
-    states::sharing::{
-        OutputsQuery, OutputsResponse, ProducerStatus, StateName, StateOutputs, is_current, shares_with,
+    states::{
+        replica::awaits_comparison,
+        sharing::{
+            OutputsQuery, OutputsResponse, ProducerStatus, StateName, StateOutputs, is_current, shares_with,
+        },
     },
 };
 use ashlar_port::{ClusterAccess, RemoteStateLocation, StopFlag};
@@ -64,9 +67,19 @@ pub(crate) async fn read(
             "{subject} is not the one in its status. Check that Workspace."
         ));
     }
+    if awaits_comparison(&producer) {
+        return Err(may_be_outdated(&subject));
+    }
 
     let reported = producer.status.map(|status| status.outputs).unwrap_or_default();
     StateOutputs::of(&stored, &reported).map(Some)
+}
+
+/// The error for a state that awaits its first comparison with its replica. `subject` names the state.
+pub(super) fn may_be_outdated(subject: &str) -> String {
+    format!(
+        "{subject} may be outdated, because no comparison with its replica has succeeded yet. Check its Workspace."
+    )
 }
 
 /// The Workspace that owns a state and still uses it. Other Workspaces can name the same state in their specs, but only
