@@ -430,7 +430,7 @@ spec:
                             description: The approvals that would remove the obstacle.
                             properties:
                               excludedUsers:
-                                description: Authors of the change, if their approvals do not count.
+                                description: Authors of the change whose approvals would not count now.
                                 items:
                                   type: string
                                 type: array

@@ -55,8 +55,9 @@ spec:
                       type: string
                     name:
                       description: >-
-                        Name of the file. For a Workspace's own files, the path is
-                        `credentials/NAMESPACE/WORKSPACE/NAME` below the work directory.
+                        Name of the file. In another file of the same list that comes from a ConfigMap,
+                        `@CREDENTIALS_DIR@/NAME` is replaced with its path. For a Workspace's own files,
+                        that is `credentials/NAMESPACE/WORKSPACE/NAME` below the work directory.
                       maxLength: 63
                       minLength: 1
                       pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$

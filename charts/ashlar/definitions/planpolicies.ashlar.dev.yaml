@@ -349,7 +349,8 @@ spec:
                           description: >-
                             If true, approvals from the authors of the change do not count. Authors
                             identify themselves in the Workspace's `ashlar.dev/author` annotation. If an author is
-                            unknown, one more approval is needed. Defaults to false.
+                            unknown, one more approval is needed, which a known author may give. Defaults to
+                            false.
                           type: boolean
                         expireAfter:
                           description: >-

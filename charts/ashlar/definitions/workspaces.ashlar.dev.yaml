@@ -195,7 +195,8 @@ spec:
                         description: >-
                           If true, approvals from the authors of the change do not count. Authors
                           identify themselves in the Workspace's `ashlar.dev/author` annotation. If an author is
-                          unknown, one more approval is needed. Defaults to false.
+                          unknown, one more approval is needed, which a known author may give. Defaults to
+                          false.
                         type: boolean
                       expireAfter:
                         description: >-
@@ -259,8 +260,9 @@ spec:
                       type: string
                     name:
                       description: >-
-                        Name of the file. For a Workspace's own files, the path is
-                        `credentials/NAMESPACE/WORKSPACE/NAME` below the work directory.
+                        Name of the file. In another file of the same list that comes from a ConfigMap,
+                        `@CREDENTIALS_DIR@/NAME` is replaced with its path. For a Workspace's own files,
+                        that is `credentials/NAMESPACE/WORKSPACE/NAME` below the work directory.
                       maxLength: 63
                       minLength: 1
                       pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
@@ -2656,7 +2658,7 @@ spec:
                       description: The approvals that would remove the obstacle.
                       properties:
                         excludedUsers:
-                          description: Authors of the change, if their approvals do not count.
+                          description: Authors of the change whose approvals would not count now.
                           items:
                             type: string
                           type: array
