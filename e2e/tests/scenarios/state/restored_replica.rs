@@ -113,10 +113,8 @@ fn an_outdated_state_reaches_neither_the_outputs_nor_a_dependent() -> Result<()>
     assert_eq!(published(&stack)?, "Mg==");
     namespace.request("reader", "1")?;
     for name in ["reference", "reader"] {
-        assert_eq!(
-            namespace.wait_reason(name, "Applied")?["status"]["state"]["resourceCount"],
-            2
-        );
+        let plan = namespace.wait_reason(name, "Applied")?["status"]["plan"].take();
+        assert_eq!(plan["summary"]["text"], "+2 ~0 -0");
     }
 
     // After that comparison, a conflict is reported, but withholds nothing.
@@ -144,7 +142,7 @@ fn a_read_only_mode_compares_without_writing_and_published_outputs_stay() -> Res
         json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": {"size": "NA=="}}),
     ])?;
 
-    stack.put_state(current["lineage"].as_str().unwrap_or_default(), 50, 4);
+    stack.put_state("other", 1, 4);
     let earlier_requests = stack.objects.requests().len();
     create(&stack, "PlanOnly")?;
     assert!(message(&namespace.wait_reason(APP, "ReplicaConflict")?, "Ready").contains(WITHHELD));

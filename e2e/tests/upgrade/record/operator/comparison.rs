@@ -31,6 +31,8 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
         anyhow::Ok(spec)
     };
     let (mut passed, mut awaited) = (create_and_delete("passed")?, create_and_delete("awaited")?);
+    // This control plane has no garbage collector.
+    cluster.kubectl(&["delete", "runs,plans", "--all"])?;
 
     passed["mode"] = json!("PlanOnly");
     create_workspace(&cluster, "passed", passed)?;
