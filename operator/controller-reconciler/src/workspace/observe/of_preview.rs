@@ -148,6 +148,9 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
         has_unplanned_dependencies: false,
         has_unreadable_outputs: false,
         outputs_error: None,
+        awaits_comparison: false,
+        has_unfinished_cutover: false,
+        is_input_forbidden: false,
     }
 }
 
@@ -170,7 +173,7 @@ fn findings(merge: AssumedMerge<'_>, status: &WorkspaceStatus, holds: &[Hold]) -
             matches: merge.rule_results,
             checks: Some(&required_checks),
         }),
-        authorship: &authorship::after_merge(workspace, status),
+        authorship: &authorship::after_merge(workspace, status, &merge.admission.automation_users),
         held_since: holds::held_since(&workspace.spec, holds, plan),
         merged: &merge.decisions.merged,
         continues: &[],
