@@ -4,19 +4,10 @@ use std::{fs, thread::sleep};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, eventually, message};
-use ashlar_testkit::{layout, tools::KubernetesVersion};
+use ashlar_testkit::{layout, release, tools::KubernetesVersion};
 use serde_json::json;
 
 use crate::team::{ACTIVATION_DELAY, APP, User, assert_fails};
-
-/// The production values that concern people.
-const VALUES: [&str; 5] = [
-    "approvals.twoPerson=true",
-    "approvals.recordAuthor=true",
-    "identity.serviceAccounts=required",
-    "jobs.mode=required",
-    "requireStateEncryption=true",
-];
 
 struct Person<'a>(User<'a>);
 
@@ -81,7 +72,7 @@ fn two_people_create_change_and_delete_a_workspace_from_git_and_neither_can_alon
     if KubernetesVersion::selected()?.skip_without_mutating_policies() {
         return Ok(());
     }
-    let namespace = Namespace::with_values(&Bench::open()?, "two-people", &VALUES.map(str::to_owned))?;
+    let namespace = Namespace::with_values(&Bench::open()?, "two-people", &release::production_values()?)?;
     let (_operator, hosts) = (Operator::start(&namespace, &[])?, Hosts::start()?);
     onboard(&namespace)?;
     sleep(ACTIVATION_DELAY);

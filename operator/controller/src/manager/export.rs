@@ -67,6 +67,7 @@ impl<T: Send + 'static> Exporter<T> {
         // This fails only if a cryptography provider is already installed.
         drop(rustls::crypto::ring::default_provider().install_default());
         let client = Client::builder()
+            .user_agent("ashlar")
             .timeout(EXPORT_TIMEOUT)
             .redirect(Policy::none())
             .build()
