@@ -128,6 +128,21 @@ fn an_apply_that_would_exceed_its_storage_limit_changes_nothing() -> Result<()> 
 }
 
 #[test]
+fn an_apply_that_would_exceed_the_limit_of_a_volume_changes_nothing() -> Result<()> {
+    let namespace = install("volume", ",cache.sizeLimit=8Mi")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    create_pot(&namespace, "a", json!({"approval": {"policy": "Auto"}}))?;
+
+    let failed = namespace.wait_reason("a", "JobFailed")?;
+    assert!(
+        message(&failed, "Ready").contains("raise the chart value cache.sizeLimit"),
+        "{failed:#}"
+    );
+    assert_eq!(namespace.world.count("start", "create", "a")?, 0);
+    Ok(())
+}
+
+#[test]
 fn an_eviction_is_named_counted_and_backed_off() -> Result<()> {
     let namespace = install("evicted", "")?;
     let _operator = Operator::start(&namespace, &[])?;

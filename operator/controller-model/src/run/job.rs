@@ -75,6 +75,8 @@ pub mod variable {
     pub const TOKENS: &str = "ASHLAR_JOB_TOKENS";
     /// The container's limit for ephemeral storage, in bytes.
     pub const STORAGE_LIMIT: &str = "ASHLAR_JOB_STORAGE_LIMIT";
+    /// The size limits of the Pod's `emptyDir` volumes: a JSON object with a quantity for each volume's name.
+    pub const VOLUME_LIMITS: &str = "ASHLAR_JOB_VOLUME_LIMITS";
 }
 
 /// The value of [`key::REPORT`].

@@ -101,10 +101,12 @@ pub(super) fn job(
     // suitable name could set one of Ashlar's flags.
     pod["enableServiceLinks"] = json!(false);
 
+    let volume_limits = volume_limits(pod);
     let container = &mut pod["containers"][0];
     let requested = execution.resources.as_ref();
     container["resources"] = resources::select(&container["resources"], requested, limit_ranges);
     configure_container(container, settings, execution, secret);
+    append(&mut container["env"], [volume_limits]);
 
     schedule(pod, execution);
     if account.is_some() {
@@ -118,6 +120,20 @@ pub(super) fn job(
         // Only the operator repeats a run, after it has evaluated the gate again.
         "spec": {"backoffLimit": 0, "template": template},
     }))
+}
+
+/// The environment variable with the size limits of the Pod's volumes, which the downward API does not provide.
+fn volume_limits(pod: &Value) -> Value {
+    let volumes = pod["volumes"].as_array().into_iter().flatten();
+    let limits: BTreeMap<_, _> = volumes
+        .filter_map(|volume| {
+            Some((
+                volume["name"].as_str()?,
+                volume["emptyDir"]["sizeLimit"].as_str()?,
+            ))
+        })
+        .collect();
+    json!({"name": variable::VOLUME_LIMITS, "value": json!(limits).to_string()})
 }
 
 /// Mounts each directory of `settings.files` from the Job's Secret.

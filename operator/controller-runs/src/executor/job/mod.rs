@@ -14,6 +14,7 @@
 //! |---|---|
 //! | `launch` | Creates the Secret and the Job of a run |
 //! | `reuse` | Assigns a run to a reusable Job instead, and retires those Jobs |
+//! | `reusable_secret`, `isolation` | Read and close reusable Jobs, and remember the Workspaces that must not use one |
 //! | `quota` | Queues the runs whose Pods a ResourceQuota has rejected |
 //! | `access` | Grants a Job access to states and plans |
 //! | `manifest`, `resources` | Build the Job, and select its container's requests and limits |
@@ -23,6 +24,7 @@
 
 mod access;
 pub mod diagnosis;
+mod isolation;
 pub(super) mod launch;
 mod manifest;
 pub mod objects;
@@ -30,6 +32,7 @@ mod observe;
 mod progress;
 mod quota;
 mod resources;
+mod reusable_secret;
 mod reuse;
 mod shared_outputs;
 
@@ -53,9 +56,9 @@ use kube::{
 };
 
 pub use self::{
+    isolation::Reuse,
     manifest::{JobSettings, Setting},
     quota::QuotaQueue,
-    reuse::Reuse,
 };
 
 /// Computes a MAC with a key that no Job has.

@@ -72,7 +72,7 @@ impl JobExecutor {
                 return Ok(Some(run));
             }
             // A run that a reusable Job has started and lost may have killed that Job.
-            self.isolate(&run.info);
+            self.isolate(&run.info.workspace.uid);
         }
         run.state = RunState::failed(error);
         run.transcript.finished_at = Some(ashlar_clock::now());
@@ -148,7 +148,7 @@ impl JobExecutor {
         if !has_started(&owner) && !progress::has_lost_pod(&pods, &creation) {
             return Ok(error);
         }
-        self.isolate(&run.info);
+        self.isolate(&run.info.workspace.uid);
         Ok(Some(RunError::Abandoned))
     }
 
@@ -163,7 +163,7 @@ impl JobExecutor {
                 self.end_isolation(&run.info.workspace.uid);
             }
         } else if is_assigned {
-            self.isolate(&run.info);
+            self.isolate(&run.info.workspace.uid);
             run.state = RunState::failed(RunError::Abandoned);
         } else {
             let name = run.info.job_name();

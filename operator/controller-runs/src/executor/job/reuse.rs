@@ -4,51 +4,42 @@
 //! from a hash of that Job, so all replicas of the operator find the same ones. A new image or setting gives another
 //! group, and the earlier group's Job ends once it is idle.
 //!
-//! A Job is *open* until its Secret has the key `CLOSED`, and only an open Job gets further runs. A closed Job still
-//! finishes its runs, so a group has several names.
-//!
-//! A Workspace is *isolated* if a reusable Job has lost or declined its run. Its next run gets a Pod of its own.
-
-use std::collections::BTreeSet;
+//! Only an open Job gets further runs. A closed Job still finishes its runs, so a group has several names.
 
 use ashlar_controller_model::{
     kubernetes::field_manager::{patch_params, post_params},
-    run::{
-        job::{self, Assignment, REUSABLE_LABEL, REUSABLE_SECRET_TYPE, key},
-        request::RunInfo,
-    },
+    run::job::{self, Assignment, REUSABLE_LABEL, REUSABLE_SECRET_TYPE, key},
 };
 use jiff::SignedDuration;
 use k8s_openapi::api::core::v1::{Secret, ServiceAccount};
 use kube::{
-    Api, Client, Resource, ResourceExt,
+    Api, Resource, ResourceExt,
     api::{ListParams, ObjectMeta, Patch},
 };
-use parking_lot::Mutex;
 use serde_json::json;
 
-use super::{JobExecutor, launch::Launch, manifest::JobIdentity, progress};
+use super::{
+    JobExecutor,
+    launch::Launch,
+    manifest::JobIdentity,
+    progress,
+    reusable_secret::{is_open, is_reusable, list, read},
+};
 
 /// If a group has this many closed Jobs, its further runs get Pods of their own.
 const MAX_JOBS_PER_GROUP: usize = 4;
 /// A Job that is older than this, and has neither started nor got a run, is not about to get one.
 const UNUSED_AFTER: SignedDuration = SignedDuration::from_mins(1);
 
-#[derive(Default)]
-pub struct Reuse {
-    /// The UIDs of the isolated Workspaces. A restart forgets them, which costs at most one more lost Job.
-    isolated: Mutex<BTreeSet<String>>,
-}
-
 impl JobExecutor {
     /// Finds or creates an open Job for the run. Returns `None` if the run needs a Pod of its own.
     pub(super) async fn assign(&self, launch: &Launch<'_>) -> kube::Result<Option<Assignment>> {
         let request = launch.request;
-        let is_isolated = |reuse: &Reuse| reuse.isolated.lock().contains(&request.info.workspace.uid);
-        if self.reuse.as_ref().is_none_or(is_isolated)
-            || !request.is_for_reusable_job()
-            || request.history.was_interrupted
-        {
+        let may_share = self
+            .reuse
+            .as_ref()
+            .is_some_and(|reuse| !reuse.is_isolated(&request.info.workspace.uid));
+        if !may_share || !request.is_for_reusable_job() || request.history.was_interrupted {
             return Ok(None);
         }
 
@@ -177,15 +168,15 @@ impl JobExecutor {
         Ok(None)
     }
 
-    pub(super) fn isolate(&self, run: &RunInfo) {
+    pub(super) fn isolate(&self, workspace_uid: &str) {
         if let Some(reuse) = &self.reuse {
-            reuse.isolated.lock().insert(run.workspace.uid.clone());
+            reuse.isolate(workspace_uid);
         }
     }
 
     pub(in crate::executor) fn end_isolation(&self, workspace_uid: &str) {
         if let Some(reuse) = &self.reuse {
-            reuse.isolated.lock().remove(workspace_uid);
+            reuse.end_isolation(workspace_uid);
         }
     }
 
@@ -233,40 +224,4 @@ impl JobExecutor {
         }
         Ok(())
     }
-}
-
-/// Closes the reusable Jobs of a namespace, so that they free their quota. The Jobs named in `spared` stay open.
-pub(super) async fn close_all(
-    client: &Client,
-    namespace: &str,
-    spared: &BTreeSet<String>,
-) -> kube::Result<()> {
-    let api = Api::<Secret>::namespaced(client.clone(), namespace);
-    for secret in list(&api).await?.into_iter().filter(is_open) {
-        let assignment = job::decode::<Assignment>(&secret, key::ASSIGNMENT);
-        if assignment.is_some_and(|assignment| !spared.contains(&assignment.job_name())) {
-            let patch = Patch::Merge(job::patch(&secret, key::CLOSED, &true));
-            api.patch(&secret.name_any(), &patch_params(), &patch).await?;
-        }
-    }
-    Ok(())
-}
-
-async fn list(api: &Api<Secret>) -> kube::Result<Vec<Secret>> {
-    let params = ListParams::default().fields(&format!("type={REUSABLE_SECRET_TYPE}"));
-    Ok(api.list(&params).await?.items)
-}
-
-async fn read(client: &Client, namespace: &str, name: &str) -> kube::Result<Option<Secret>> {
-    Api::namespaced(client.clone(), namespace).get_opt(name).await
-}
-
-fn is_reusable(secret: &Secret) -> bool {
-    secret.type_.as_deref() == Some(REUSABLE_SECRET_TYPE)
-}
-
-fn is_open(secret: &Secret) -> bool {
-    is_reusable(secret)
-        && secret.metadata.deletion_timestamp.is_none()
-        && job::entry(secret, key::CLOSED).is_none()
 }

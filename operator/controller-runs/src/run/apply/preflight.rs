@@ -27,7 +27,7 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 
 use crate::run::{
-    context::{hooks::RunHooks, session::RunSession},
+    context::{hooks::RunHooks, session::RunSession, storage_limit::StorageLimit},
     lock::LockedState,
     stored::bound_arguments::{BoundDestinations, list},
 };
@@ -108,7 +108,7 @@ impl<'a> DestinationCheck<'a> {
 
     fn verify_storage(&self) -> Result<(), Diags> {
         let job = self.start.session.env.job.as_ref();
-        let Some(problem) = job.and_then(|job| job.storage.as_ref()?.problem()) else {
+        let Some(problem) = job.and_then(|job| job.storage.iter().find_map(StorageLimit::problem)) else {
             return Ok(());
         };
         let problem = self.storage_problem.get_or_init(|| problem);

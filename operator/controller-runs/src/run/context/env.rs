@@ -38,7 +38,7 @@ pub struct JobResources {
     pub presence: Presence,
     /// The runner's settings, with the run's own ticket for the provider cache.
     pub runner: Settings,
-    pub storage: Option<StorageLimit>,
+    pub storage: Vec<StorageLimit>,
 }
 
 /// The settings and caches that the runs of one process share.

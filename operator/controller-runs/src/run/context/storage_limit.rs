@@ -1,6 +1,6 @@
-//! Compares a Job's files with its limit for ephemeral storage.
+//! Compares a Job's files with its limits for ephemeral storage: the container's, and that of each volume.
 //!
-//! The kubelet does not prevent a Pod from exceeding that limit. It evicts the Pod up to a minute later, which can be in
+//! The kubelet does not prevent a Pod from exceeding such a limit. It evicts the Pod up to a minute later, which can be in
 //! the middle of a change.
 
 use std::{os::unix::fs::MetadataExt, path::PathBuf};
@@ -13,23 +13,45 @@ const RESERVE: u64 = 16 * MEBIBYTE;
 
 pub struct StorageLimit {
     pub bytes: u64,
-    /// The work directory, followed by the caches. A cache on another file system is not ephemeral storage.
+    /// Only the files on the first directory's file system count. A cache on another is not ephemeral storage.
     pub directories: Vec<PathBuf>,
+    pub scope: LimitScope,
+}
+
+pub enum LimitScope {
+    Container,
+    /// An `emptyDir` volume, whose size this chart value limits.
+    Volume {
+        chart_value: &'static str,
+    },
 }
 
 impl StorageLimit {
     /// Explains why the Pod would be evicted, if it would. Call this after the providers are installed.
     pub(in crate::run) fn problem(&self) -> Option<String> {
         let needed = self.used() + RESERVE;
-        (needed > self.bytes).then(|| {
-            format!(
-                "The Job needs at least {}Mi of ephemeral storage for its providers and files, but its limit is {}Mi, so \
-                 Kubernetes would evict it during the apply. Raise spec.execution.resources.limits.ephemeral-storage, or \
-                 ask an administrator to set that limit in the chart value jobs.resources.",
-                needed.div_ceil(MEBIBYTE),
-                self.bytes / MEBIBYTE
-            )
-        })
+        if needed <= self.bytes {
+            return None;
+        }
+
+        let (place, remedy) = match self.scope {
+            LimitScope::Container => (
+                "of ephemeral storage",
+                "Raise spec.execution.resources.limits.ephemeral-storage, or ask an administrator to set that limit in \
+                 the chart value jobs.resources."
+                    .to_owned(),
+            ),
+            LimitScope::Volume { chart_value } => (
+                "in a volume",
+                format!("Ask an administrator to raise the chart value {chart_value}."),
+            ),
+        };
+        Some(format!(
+            "The Job needs at least {}Mi {place} for its providers and files, but its limit is {}Mi, so Kubernetes would \
+             evict it during the apply. {remedy}",
+            needed.div_ceil(MEBIBYTE),
+            self.bytes / MEBIBYTE
+        ))
     }
 
     /// The space that the files occupy on the disk, which is what the kubelet measures.
@@ -62,6 +84,7 @@ mod tests {
             let limit = StorageLimit {
                 bytes: mebibytes * MEBIBYTE,
                 directories: vec![work.path().to_owned(), cache.clone(), "/missing".into()],
+                scope: LimitScope::Container,
             };
             limit.problem()
         };

@@ -6,6 +6,7 @@
 //! | `mailbox` | the Job | Reads the commands from a run's Secret, and writes the reports to it |
 //! | `reusable`, `lifetime` | the Job | Take the runs that are assigned to a reusable Job, and decide when it ends |
 //! | `provider_cache` | the Job | Connects to the operator's provider cache |
+//! | `storage` | the Job | Reads the Pod's limits for ephemeral storage |
 //! | `settings` | the operator | The settings that a Job inherits |
 //! | `orphans` | the operator | Cleans up the Jobs that no Workspace uses |
 
@@ -15,6 +16,7 @@ pub(super) mod orphans;
 mod provider_cache;
 mod reusable;
 pub(super) mod settings;
+mod storage;
 mod worker;
 
 use anyhow::Context as _;

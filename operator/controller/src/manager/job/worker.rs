@@ -21,10 +21,7 @@ use ashlar_controller_runs::{
         in_process::{ConcurrencyLimits, InProcessExecutor},
     },
     run::{
-        context::{
-            env::{JobResources, SharedResources},
-            storage_limit::StorageLimit,
-        },
+        context::env::{JobResources, SharedResources},
         inputs::credentials::CredentialStore,
         queue::FairQueue,
     },
@@ -39,6 +36,7 @@ use tokio::sync::{Notify, mpsc::Sender, watch};
 use super::{
     mailbox::{Mailbox, load_config, required},
     provider_cache::ProviderCache,
+    storage,
 };
 use crate::manager::{
     args::OperatorArgs,
@@ -109,7 +107,7 @@ impl Worker {
             runner: self
                 .provider_cache
                 .for_run(&self.resources.runner, &mailbox.secret),
-            storage: self.storage_limit(),
+            storage: storage::limits(&self.args),
         };
         let changed = Arc::new(Notify::new());
         let notify = changed.clone();
@@ -150,20 +148,6 @@ impl Worker {
 
         executor.drain(None).await;
         result.map(|()| stopped.get().copied())
-    }
-
-    /// `None` in a Job that an earlier release has created, and on a node that does not limit ephemeral storage, which
-    /// reports 0.
-    fn storage_limit(&self) -> Option<StorageLimit> {
-        let args = &self.args;
-        let directories = [&args.work_dir, &args.cache_dir]
-            .into_iter()
-            .chain(&args.sources.source_cache_dir);
-        let bytes = std::env::var(variable::STORAGE_LIMIT).ok()?.parse().ok()?;
-        (bytes > 0).then(|| StorageLimit {
-            bytes,
-            directories: directories.cloned().collect(),
-        })
     }
 }
 

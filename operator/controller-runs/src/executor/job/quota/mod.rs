@@ -44,7 +44,7 @@ use self::{
     capacity::Capacity,
     order::{Now, Order, Standing},
 };
-use super::reuse;
+use super::reusable_secret;
 
 /// Waiting fails if other workloads have left too little of the quota for this long. They may never free it.
 const STALL_TIMEOUT: SignedDuration = SignedDuration::from_mins(10);
@@ -203,7 +203,8 @@ impl QuotaQueue {
                 return;
             };
             if is_due {
-                if waits_for_jobs && let Err(error) = reuse::close_all(&self.client, &namespace, &jobs).await
+                if waits_for_jobs
+                    && let Err(error) = reusable_secret::close_all(&self.client, &namespace, &jobs).await
                 {
                     log_failure(&namespace, &error);
                 }
