@@ -343,6 +343,17 @@ impl Installer {
                 .remove(&request.version)
                 .ok_or_else(|| request.not_found(format!("the directory {origin}")))?;
             let files = mirrors.open(&package, &installer.inner.digests)?;
+
+            let request = match files.published_as {
+                Some(address) => request
+                    .for_build(address, installer.public_registry)
+                    .ok_or_else(|| {
+                        request.not_found(format!(
+                            "the directory {origin}, which has another registry's build"
+                        ))
+                    })?,
+                None => request,
+            };
             request.check(&files.hashes)?;
             Ok(request.installed(files.dir, files.hashes, Hashes::new(), files.in_use))
         })

@@ -17,6 +17,15 @@ pub fn opentofu_address(provider: &Provider) -> Option<Provider> {
     })
 }
 
+impl PackageRequest {
+    /// The request for a package in an image, which was published under `address`. Returns `None` if `registry` would
+    /// supply another build, because the lock file's hashes may apply only to that one.
+    pub(super) fn for_build(&self, address: Provider, registry: PublicRegistry) -> Option<Self> {
+        let redirected = opentofu_address(&self.provider).filter(|_| registry == PublicRegistry::OpenTofu);
+        (address == *redirected.as_ref().unwrap_or(&self.provider)).then(|| self.published_as(address))
+    }
+}
+
 impl Installer {
     /// Selects the registry for providers on the default host. [`Installed::provider`] has the host that was used.
     #[must_use]
@@ -66,5 +75,26 @@ impl Installer {
     /// The package to request from a location.
     pub(super) fn request_at(&self, location: &Location, request: &PackageRequest) -> PackageRequest {
         request.published_as(self.address_at(location, &request.provider))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_package_in_an_image_serves_only_requests_for_its_registry() {
+        let own: Provider = "registry.terraform.io/hashicorp/aws".parse().unwrap();
+        let opentofu = opentofu_address(&own).unwrap();
+        let locked = Hashes::from(["h1:locked".to_owned()]);
+        let request = PackageRequest::new(&own, &"6.0.0".parse().unwrap(), &Platform::current(), &locked);
+        let compared =
+            |address: &Provider, registry| Some(request.for_build(address.clone(), registry)?.locked);
+
+        assert_eq!(compared(&own, PublicRegistry::Terraform), Some(locked));
+        assert_eq!(compared(&own, PublicRegistry::OpenTofu), None);
+        assert_eq!(compared(&opentofu, PublicRegistry::Terraform), None);
+        // As for a download, the hashes of HashiCorp's build do not apply to OpenTofu's.
+        assert_eq!(compared(&opentofu, PublicRegistry::OpenTofu), Some(Hashes::new()));
     }
 }

@@ -38,7 +38,7 @@ impl Installer {
             // The whole value moves here, so that the package stays in the cache.
             let installed = installed;
             copy_files(&installed.folder, &target)
-                .and_then(|()| Record::write(&target, &installed.hashes))
+                .and_then(|()| Record::write(&target, &installed.provider, &installed.hashes))
                 .map_err(|error| MirrorWriteError::Write(target.clone(), error))?;
             Ok(target)
         })

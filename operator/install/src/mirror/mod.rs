@@ -42,6 +42,8 @@ pub(crate) struct PackageFiles {
     pub(crate) dir: PathBuf,
     pub(crate) hashes: Hashes,
     pub(crate) in_use: Option<InUse>,
+    /// The address under which the package was published, if it has a trusted record.
+    pub(crate) published_as: Option<Provider>,
 }
 
 /// One provider package for a platform.
@@ -166,9 +168,15 @@ impl Mirrors {
         let unreadable = |error| MirrorError::Read(dir.clone(), error);
         let record = package.unpacked_dir().and_then(|dir| Record::load(dir, digests));
         let h1 = hash::dir_h1(&dir, |path| digests.sha256(path)).map_err(unreadable)?;
+        let published_as = record.as_ref().and_then(|record| record.provider.parse().ok());
         hashes.extend(record.into_iter().flat_map(|record| record.hashes_of(&h1)));
         hashes.insert(h1);
-        Ok(PackageFiles { dir, hashes, in_use })
+        Ok(PackageFiles {
+            dir,
+            hashes,
+            in_use,
+            published_as,
+        })
     }
 }
 

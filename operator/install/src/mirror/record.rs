@@ -14,6 +14,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use ashlar_addr::Provider;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -24,6 +25,8 @@ use crate::{
 /// Images outlive the release that built them, so this format must remain readable.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Record {
+    /// The address under which the package was published. The two public registries can have different builds.
+    pub(crate) provider: String,
     /// The package's `h1:` hash, and the `zh:` hash of its archive.
     hashes: Hashes,
     /// By path within the package.
@@ -41,7 +44,7 @@ struct FileRecord {
 
 impl Record {
     /// Hashes the files in `dir`, and writes their record. Fails unless they have one of the package's `hashes`.
-    pub(crate) fn write(dir: &Path, hashes: &Hashes) -> io::Result<()> {
+    pub(crate) fn write(dir: &Path, provider: &Provider, hashes: &Hashes) -> io::Result<()> {
         let root = dir.canonicalize()?;
         let digests = Digests::default();
         let mut files = BTreeMap::new();
@@ -66,6 +69,7 @@ impl Record {
         }
 
         let record = Self {
+            provider: provider.to_string(),
             hashes: hashes.clone(),
             files,
         };
@@ -162,7 +166,13 @@ mod tests {
             };
             package.replace("first", 0);
             package.h1 = package.hash(&Digests::default());
-            Record::write(&package.dir, &[package.h1.clone(), "zh:1".to_owned()].into()).unwrap();
+            let provider = "registry.terraform.io/hashicorp/random".parse().unwrap();
+            Record::write(
+                &package.dir,
+                &provider,
+                &[package.h1.clone(), "zh:1".to_owned()].into(),
+            )
+            .unwrap();
             package
         }
 
@@ -205,6 +215,16 @@ mod tests {
             assert!(!package.matches(|_| true));
         }
         package.replace("first", 1);
+        assert!(package.matches(|_| true));
+    }
+
+    // Guards: format v15/provider-record.json
+    #[test]
+    fn the_record_of_an_earlier_image_is_read() {
+        let package = Package::new();
+        let recorded = include_str!("../../../../tests/upgrade/v15/provider-record.json");
+        fs::write(path_of(&package.dir), recorded).unwrap();
+        package.replace("other", 0);
         assert!(package.matches(|_| true));
     }
 
