@@ -26,5 +26,5 @@ spec:
       */}}
       changes: {actions: [delete, forget]}
       expression: plan.undeclaredDestroy
-      message: The Workspace was deleted, and spec.mode did not declare this destroy.
+      message: The Workspace was deleted, and spec.mode did not declare this destroy. To declare it, set spec.mode to Destroy.
 {{- end }}

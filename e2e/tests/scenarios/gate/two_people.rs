@@ -1,10 +1,10 @@
 //! A team of two people, who have only the roles that `docs/production.md` binds.
 
-use std::{fs, thread::sleep};
+use std::thread::sleep;
 
-use anyhow::{Context, Result};
-use ashlar_e2e::{Bench, Hosts, Namespace, Operator, eventually, message};
-use ashlar_testkit::{layout, release, tools::KubernetesVersion};
+use anyhow::Result;
+use ashlar_e2e::{Bench, Hosts, Namespace, Operator, eventually, message, production};
+use ashlar_testkit::{release, tools::KubernetesVersion};
 use serde_json::json;
 
 use crate::team::{ACTIVATION_DELAY, APP, User, assert_fails};
@@ -22,23 +22,6 @@ impl Person<'_> {
         self.run(&format!("ashlar approve {APP} --digest {digest}"), "yes\n")
             .map(drop)
     }
-}
-
-/// Runs the guide's `onboard` command for this namespace, and creates the encryption key.
-fn onboard(namespace: &Namespace) -> Result<()> {
-    let page = fs::read_to_string(layout::root().join("docs/production.md"))?;
-    let (_, rest) = page
-        .split_once("kubectl ashlar onboard team-a --create-namespace")
-        .context("the guide has no such command")?;
-    let words = rest.split_whitespace().take_while(|word| *word != "|");
-    let options = Vec::from_iter(words.filter(|word| *word != "\\")).join(" ");
-
-    let name = &namespace.name;
-    let command = format!("onboard {name} --role-prefix ashlar-{name} {options}");
-    namespace.apply(&User::new(namespace, "nobody").plugin(&command)?)?;
-    let key = format!("--from-literal=first={}", "test-only".repeat(4));
-    namespace.kubectl(&["create", "secret", "generic", "state-keys", &key])?;
-    Ok(())
 }
 
 /// The plan that follows `previous` waits after the approval of `first`, until `second` approves too. Returns its digest.
@@ -74,7 +57,12 @@ fn two_people_create_change_and_delete_a_workspace_from_git_and_neither_can_alon
     }
     let namespace = Namespace::with_values(&Bench::open()?, "two-people", &release::production_values()?)?;
     let (_operator, hosts) = (Operator::start(&namespace, &[])?, Hosts::start()?);
-    onboard(&namespace)?;
+    production::onboard(
+        &namespace.bench,
+        &namespace.name,
+        &format!("ashlar-{}", namespace.name),
+        &[],
+    )?;
     sleep(ACTIVATION_DELAY);
     let [alice, dave] = ["alice", "dave"].map(|name| Person(User::new(&namespace, name)));
     let commit = |count: u32| {

@@ -77,12 +77,22 @@ fn an_outdated_state_reaches_neither_the_outputs_nor_a_dependent() -> Result<()>
     stack.assert_replicated(2)?;
     restore_state(&stack, backup)?;
 
+    // The dependents can be restored first.
+    create_dependents(&stack)?;
+    assert!(message(&namespace.wait_reason("reader", "PlanFailed")?, "Ready").contains("may be outdated"));
+
     stack.objects.set_unavailable(true);
     create(&stack, "Manage")?;
     assert!(message(&namespace.wait_reason(APP, "BackendFailed")?, "Ready").contains(WITHHELD));
-    create_dependents(&stack)?;
     namespace.wait_reason("reference", "DependencyNotReady")?;
-    assert!(message(&namespace.wait_reason("reader", "PlanFailed")?, "Ready").contains("may be outdated"));
+    namespace.request("reader", "restored")?;
+    let reader = namespace.wait("reader", "it has planned again", |workspace| {
+        (workspace["status"]["lastHandledReconcileAt"] == "restored").then(|| workspace.clone())
+    })?;
+    assert!(
+        message(&reader, "Ready").contains("may be outdated"),
+        "{reader:#}"
+    );
 
     stack.objects.set_unavailable(false);
     namespace.wait_reason(APP, "ReplicaConflict")?;
@@ -94,6 +104,8 @@ fn an_outdated_state_reaches_neither_the_outputs_nor_a_dependent() -> Result<()>
     );
     let plan = admin.output("ashlar plan app", "")?;
     assert!(String::from_utf8(plan.stderr)?.contains("ReplicaConflict"));
+    let output = admin.output("ashlar output app", "")?;
+    assert!(!output.status.success() && String::from_utf8(output.stderr)?.contains("may be outdated"));
 
     // A suspended Workspace without changes is ready, but not for its dependents.
     stack.edit(json!({"suspend": true}), "Suspended")?;
@@ -127,6 +139,37 @@ fn an_outdated_state_reaches_neither_the_outputs_nor_a_dependent() -> Result<()>
         explanation.starts_with("The state is not replicated: ReplicaConflict"),
         "{explanation}"
     );
+    Ok(())
+}
+
+#[test]
+fn a_workspace_that_is_restored_with_its_status_is_compared_too() -> Result<()> {
+    let stack = Stack::start("restored-status", &[])?;
+    let namespace = stack.namespace();
+    let backup = back_up(&stack)?;
+    let mut status = namespace.workspace(APP)?["status"].take();
+    stack.resize(2, "Applied")?;
+    stack.assert_replicated(2)?;
+    restore_state(&stack, backup)?;
+
+    // A backup tool writes the status after it has created the Workspace, and so replaces the operator's.
+    stack.objects.set_unavailable(true);
+    create(&stack, "Manage")?;
+    namespace.wait_reason(APP, "BackendFailed")?;
+    status["observedGeneration"] = json!(1);
+    let patch = json!([{"op": "replace", "path": "/status", "value": status}]).to_string();
+    namespace.kubectl(&[
+        "patch",
+        "workspace",
+        APP,
+        "--subresource=status",
+        "--type=json",
+        "-p",
+        &patch,
+    ])?;
+
+    assert!(message(&namespace.wait_reason(APP, "BackendFailed")?, "Ready").contains(WITHHELD));
+    assert!(published(&stack)?.is_null());
     Ok(())
 }
 

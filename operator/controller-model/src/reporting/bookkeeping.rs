@@ -33,18 +33,22 @@ pub struct Bookkeeping {
     pub warnings: Vec<LastingWarning>,
     #[serde(skip_serializing_if = "Ongoing::is_empty")]
     pub ongoing: Ongoing,
-    /// Absent unless the Workspace has a state replica, and found a state that it did not create.
+    /// Absent unless the Workspace has a state and a replica of it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replica_comparison: Option<ReplicaComparison>,
 }
 
 /// Whether a state that may come from an outdated backup has been compared with its replica.
+///
+/// The values are the Workspace's UID, because a backup tool can restore the status.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum ReplicaComparison {
     Awaited,
-    /// A comparison found no conflict. The value is the Workspace's UID, because a backup tool can restore the status.
+    /// A comparison found no conflict.
     Passed(String),
+    /// The Workspace has written the state itself, so it needs no comparison.
+    Unnecessary(String),
 }
 
 /// When the Workspace's problem and its waits began. Only metrics read these facts.

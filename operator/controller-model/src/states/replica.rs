@@ -17,7 +17,9 @@ pub fn awaits_comparison(workspace: &Workspace) -> bool {
 
     match Bookkeeping::read(status).replica_comparison {
         Some(ReplicaComparison::Awaited) => true,
-        Some(ReplicaComparison::Passed(uid)) => Some(uid) != workspace.metadata.uid,
+        Some(ReplicaComparison::Passed(uid) | ReplicaComparison::Unnecessary(uid)) => {
+            Some(uid) != workspace.metadata.uid
+        }
         // The operator has not read the state yet.
         None => status.state.is_none() && status.plan.is_none(),
     }

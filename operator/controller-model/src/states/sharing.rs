@@ -75,6 +75,14 @@ pub struct ProducerStatus {
 }
 
 impl ProducerStatus {
+    /// The status of a producer with a replica, whose state has been restored before the Workspace itself.
+    pub fn before_restore() -> Self {
+        Self {
+            awaits_comparison: true,
+            ..Self::default()
+        }
+    }
+
     pub fn of(producer: &Workspace) -> Self {
         let awaits_comparison = awaits_comparison(producer);
         let Some(status) = &producer.status else {

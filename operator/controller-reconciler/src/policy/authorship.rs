@@ -22,7 +22,7 @@ use ashlar_controller_model::{
         state_record::{MAX_REQUESTERS, StateRecord, add_requester},
     },
 };
-use ashlar_policy::{Authors, Review, Tally, matches_any, tally_with_extra_approvers};
+use ashlar_policy::{Authors, Review, Tally, matches_any, tally, tally_with_extra_approvers};
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::Timestamp;
 use kube::ResourceExt;
@@ -122,19 +122,22 @@ pub(crate) struct Authorship {
     pub(crate) extra_approvers: BTreeSet<String>,
     /// Whether the Workspace records its authors.
     pub(crate) is_recorded: bool,
+    /// The patterns of automated accounts other than ServiceAccounts.
+    automation_users: Vec<String>,
 }
 
 impl Authorship {
     fn new(workspace: &Workspace, authors: Authors, automation_users: &[String], is_recorded: bool) -> Self {
         let is_person = |user: &&String| {
             let is_marked = is_automation(workspace) && author(workspace) == Some(*user);
-            !is_marked && !user.starts_with(SERVICE_ACCOUNT_PREFIX) && !matches_any(automation_users, user)
+            !is_marked && !is_automated_account(user, automation_users)
         };
         let people = authors.known.iter().filter(is_person);
         Self {
             extra_approvers: people.filter(|_| !authors.complete).cloned().collect(),
             authors,
             is_recorded,
+            automation_users: automation_users.to_vec(),
         }
     }
 
@@ -145,8 +148,18 @@ impl Authorship {
         requirements: &[ApprovalRequirement],
         now: Timestamp,
     ) -> Tally {
+        // A known author could be the unknown one too, and approve a second time by committing a PlanApproval.
+        let is_automated =
+            |review: &Review| is_automated_account(&review.spec.approver, &self.automation_users);
+        if reviews.iter().any(is_automated) {
+            return tally(reviews, requirements, &self.authors, now);
+        }
         tally_with_extra_approvers(reviews, requirements, &self.authors, &self.extra_approvers, now)
     }
+}
+
+fn is_automated_account(user: &str, automation_users: &[String]) -> bool {
+    user.starts_with(SERVICE_ACCOUNT_PREFIX) || matches_any(automation_users, user)
 }
 
 /// The authorship of the Workspace's own pending plan.

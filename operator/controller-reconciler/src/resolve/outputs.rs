@@ -6,6 +6,7 @@ use ashlar_api::{ObservedInput, OutputRef, Workspace, WorkspaceKey, WorkspaceSpe
 use ashlar_controller_model::{
     reporting::message::format_errors,
     states::{
+        replica::awaits_comparison,
         sharing::{is_current, observed_state, shares_with},
         state_record::StateRecord,
         withheld::{self, NamedSecret},
@@ -117,6 +118,11 @@ fn check_state(
     if !is_current(producer, stored) {
         return Err(unreadable(
             "Its state is missing, or is not the one in its status.",
+        ));
+    }
+    if awaits_comparison(producer) {
+        return Err(unreadable(
+            "It has not compared its state with its replica yet, so the state may be outdated.",
         ));
     }
     if !shares_with(producer, namespace) {

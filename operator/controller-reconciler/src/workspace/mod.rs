@@ -126,7 +126,7 @@ use self::{
     error::ReconcileError,
     memo::Memo,
     observation::Observation,
-    observe::{Observed, observe},
+    observe::{Observed, comparison, observe},
     obstacles::obstacle::Poll,
     operations::intake::Intake,
     read::{
@@ -492,6 +492,7 @@ async fn read_and_observe(
 /// - The *holds*: the changes that need approval in later plans, for example after a rejection.
 /// - The *continuation*: an interrupted apply that can continue without a new approval.
 /// - The results of the checks, which the confirmation of an apply needs.
+/// - The wait for a comparison with the state's replica. After the run, a restored state looks like the Workspace's own.
 fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
     let stored = observed.workspace.status.as_ref();
     let draft = &observed.status;
@@ -502,6 +503,7 @@ fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
     let is_recorded = is_same_state(stored_state, draft.state.as_ref())
         && stored_continuation == draft.continuation.as_ref()
         && checks::are_recorded(observed)
+        && (!comparison::is_awaited(draft) || stored.is_some_and(comparison::is_awaited))
         && stored_holds_version == draft.holds_version;
     let has_news = observed.result().is_some() || observed.observation.is_cancelled || !is_recorded;
 

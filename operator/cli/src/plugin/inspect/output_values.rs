@@ -4,6 +4,7 @@ use std::{collections::BTreeMap, io::IsTerminal};
 
 use anyhow::{Context, bail};
 use ashlar_api::{OutputStatus, escape_controls, escape_line, escape_message};
+use ashlar_controller_model::states::replica::awaits_comparison;
 use ashlar_state::State;
 use kube::Client;
 use serde::Serialize;
@@ -54,13 +55,21 @@ type Outputs = BTreeMap<String, Output>;
 
 pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
     let workspace = cluster::workspace(&client, &args.name).await?;
-    let is_suspended = workspace.is_suspended();
+    let (is_suspended, may_be_outdated) = (workspace.is_suspended(), awaits_comparison(&workspace));
     let outputs = if args.show_sensitive {
         from_state(&contents::read(&client, &workspace).await?)?
     } else {
         from_status(&workspace.status.unwrap_or_default().outputs)
     };
 
+    if may_be_outdated && !outputs.is_empty() {
+        bail!(
+            "the outputs may be outdated, because the state has not been compared with its replica yet. For the cause, \
+             run `kubectl ashlar explain {} -n {}`",
+            args.name,
+            client.default_namespace()
+        );
+    }
     if outputs.is_empty() {
         printer.note(empty_warning(args.show_sensitive, is_suspended));
     } else if !args.show_sensitive && outputs.len() >= MAX_STATUS_OUTPUTS {

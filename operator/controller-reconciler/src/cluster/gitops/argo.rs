@@ -175,7 +175,7 @@ fn find_own_evidence(
     workspace: &ObjectKey,
     deletion: &Deletion<'_>,
 ) -> Option<SuccessorEvidence> {
-    if !own.is_compared {
+    if !own.is_compared || own.has_failed {
         return Some(SuccessorEvidence::NotCompared(own.key.clone()));
     }
 

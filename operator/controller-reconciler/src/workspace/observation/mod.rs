@@ -272,7 +272,7 @@ impl Observation {
     pub(crate) fn handover_offer(&self) -> Option<String> {
         let command = self.command("handover", &[]);
         (self.deleting && self.has_pending_destroy())
-            .then(|| format!("To keep the resources instead, run `{command}`."))
+            .then(|| format!("You can also keep the resources with `{command}`."))
     }
 
     /// A command that shows or approves the pending plan. If the plan is a preview, the command names its pull request.

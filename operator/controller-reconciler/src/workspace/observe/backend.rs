@@ -8,7 +8,7 @@
 //! The stages of `observe` call each function here separately.
 
 use ashlar_api::{Mode, PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::run::request::RunSettings;
+use ashlar_controller_model::run::request::{RunSettings, last_applied};
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 
@@ -35,8 +35,7 @@ pub(super) fn track_trial(
 /// Whether an Operation has copied the state from the backend, but the edit of the spec that ends the trial is missing.
 /// That happens if the plugin stops waiting for the approval, or if a GitOps tool manages the spec.
 pub(super) fn is_cutover_unfinished(spec: &WorkspaceSpec, status: &WorkspaceStatus, stored: &Stored) -> bool {
-    let is_copied =
-        stored.state.is_own() && !stored.completed.is_empty() && status.last_applied_plan.is_none();
+    let is_copied = stored.state.is_own() && !stored.completed.is_empty() && last_applied(status).is_none();
     spec.mode == Mode::PlanOnly && spec.backend().is_some() && is_copied
 }
 

@@ -12,6 +12,7 @@ use ashlar_controller_model::{
     reporting::bookkeeping::{Bookkeeping, ReplicaComparison},
     run::{request::last_applied, run_state::Run},
 };
+use kube::ResourceExt;
 
 use crate::workspace::observation::Observation;
 
@@ -32,11 +33,14 @@ pub(super) fn track(status: &mut WorkspaceStatus, workspace: &Workspace, observe
     let was_replicated = status.replica.iter().any(|replica| replica.serial.is_some());
     let is_known = !state.foreign && (was_replicated || last_applied(status).is_some());
 
+    let own_uid = workspace.uid().unwrap_or_default();
     let recorded = Bookkeeping::read(status).replica_comparison;
     let next = match &recorded {
         _ if workspace.spec.replica().is_none() || (is_read && state.is_absent()) => None,
-        Some(ReplicaComparison::Passed(uid)) if Some(uid) == workspace.metadata.uid.as_ref() => return,
-        None if is_known || state.is_absent() => return,
+        Some(ReplicaComparison::Passed(uid)) if *uid == own_uid => return,
+        Some(ReplicaComparison::Unnecessary(uid)) if *uid == own_uid && !state.foreign => return,
+        None if state.is_absent() => return,
+        None if is_known => Some(ReplicaComparison::Unnecessary(own_uid)),
         _ => Some(ReplicaComparison::Awaited),
     };
     if next != recorded {
@@ -44,7 +48,7 @@ pub(super) fn track(status: &mut WorkspaceStatus, workspace: &Workspace, observe
     }
 }
 
-pub(super) fn is_awaited(status: &WorkspaceStatus) -> bool {
+pub(crate) fn is_awaited(status: &WorkspaceStatus) -> bool {
     Bookkeeping::read(status).replica_comparison == Some(ReplicaComparison::Awaited)
 }
 
@@ -95,6 +99,24 @@ mod tests {
                 recorded(json!({"passed": "old"})),
                 own,
                 true,
+            ),
+            (
+                "restored with its own record",
+                recorded(json!({"unnecessary": "old"})),
+                own,
+                true,
+            ),
+            (
+                "given another state",
+                recorded(json!({"unnecessary": "own"})),
+                foreign,
+                true,
+            ),
+            (
+                "with its own state",
+                recorded(json!({"unnecessary": "own"})),
+                own,
+                false,
             ),
             ("applied during an outage", awaited(), own, true),
             ("not read during a run", awaited(), unread, true),

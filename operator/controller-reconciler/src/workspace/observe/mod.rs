@@ -24,7 +24,7 @@
 
 pub(super) mod annotations;
 mod backend;
-mod comparison;
+pub(super) mod comparison;
 pub(super) mod continuation;
 pub(super) mod drift;
 pub(super) mod freshness;

@@ -13,9 +13,9 @@ use ashlar_status::released_text;
 use jiff::Timestamp;
 
 use super::conditions::{Conditions, OUTDATED_CRD, Status};
-use crate::workspace::schedule::MAX_BACKOFF;
+use crate::workspace::{observe::comparison, schedule::MAX_BACKOFF};
 
-pub(crate) const MESSAGE: &str = "The Workspace CRD lacks status.plan.rules, status.checks, status.holds, status.requesters or status.lastHandledProviderUpgrade. \
+pub(crate) const MESSAGE: &str = "The Workspace CRD lacks status.plan.rules, status.checks, status.holds, status.internal, status.requesters or status.lastHandledProviderUpgrade. \
     Upgrade the CRDs to the operator's version.";
 
 /// Whether the API server dropped fields of the `written` status.
@@ -25,6 +25,7 @@ pub(super) fn was_pruned(written: &WorkspaceStatus, stored: &WorkspaceStatus) ->
         || written.checks.len() != stored.checks.len()
         || written.holds_version != stored.holds_version
         || written.requesters != stored.requesters
+        || comparison::is_awaited(written) != comparison::is_awaited(stored)
         || written.last_handled_provider_upgrade != stored.last_handled_provider_upgrade
 }
 

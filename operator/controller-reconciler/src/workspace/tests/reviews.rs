@@ -171,6 +171,22 @@ async fn one_known_author_gives_the_extra_approval_of_an_unknown_one() {
     assert!(fixture.starts_apply().await);
 }
 
+// Guards: guarantee an-apply-matches-its-review
+#[tokio::test]
+async fn a_known_author_cannot_add_to_the_approval_of_an_automated_account() {
+    let fixture = excluding_author().await;
+    fixture.rotate_secret();
+    fixture.reconcile().await;
+    fixture.finish_plan(OTHER, Standing::Pending).await;
+
+    let of_plan = || json!({"spec": {"digest": OTHER}});
+    fixture.review("alice", of_plan());
+    fixture.review("system:serviceaccount:flux-system:flux", of_plan());
+    assert_contains(fixture.held().await, "has 1 of 2 approvals");
+    fixture.review("bob", of_plan());
+    assert!(fixture.starts_apply().await);
+}
+
 #[tokio::test]
 async fn an_annotation_does_not_vouch_for_changes_by_others() {
     let late = Fixture::pending().await;

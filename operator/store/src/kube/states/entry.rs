@@ -17,7 +17,7 @@ use crate::{
             listing::{self, annotation, label},
             request::OrDiags,
         },
-        names::{ENCRYPTION, MOVED_FROM, OWNER, RECORD, Slot, TERRAFORM_WORKSPACE, is_subdomain},
+        names::{ENCRYPTION, MOVED_FROM, OWNER, RECORD, REPLICA, Slot, TERRAFORM_WORKSPACE, is_subdomain},
     },
 };
 
@@ -56,6 +56,11 @@ impl StateEntry {
             moved_from,
             is_encrypted: annotation(secret, ENCRYPTION).is_some(),
         })
+    }
+
+    /// Whether the state in a Secret has been copied to a backend outside the cluster.
+    pub fn has_replica(secret: &ObjectMeta) -> bool {
+        annotation(secret, REPLICA).is_some()
     }
 
     /// Lists the states of one namespace, or of all. The label selector of `params` is replaced.

@@ -170,11 +170,6 @@ pub(crate) fn collect(
     let has_files = observation.inputs_digest().is_some() || observation.last_applied.is_some();
     let has_access = has_files && run_inputs.is_some();
     observation.replica = replica::observe(&mut status.replica, &observation, token, has_access);
-    // In a read-only mode, only the record of the comparison shows its result. If an older CRD drops that record, the
-    // comparison would be repeated without a pause.
-    if observation.is_read_only() && !workspace.status.as_ref().is_some_and(comparison::is_awaited) {
-        observation.replica.check_at = None;
-    }
 
     observation
 }

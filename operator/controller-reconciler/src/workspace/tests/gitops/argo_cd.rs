@@ -442,6 +442,15 @@ async fn a_destroy_waits_until_another_application_has_hydrated_and_compared_the
 }
 
 #[tokio::test]
+async fn a_failed_hydration_of_the_own_application_needs_approval() {
+    let fixture = removed().await;
+    let mut own = hydrated("old", "b");
+    own["status"]["sourceHydrator"]["currentOperation"] = json!({"phase": "Failed"});
+    fixture.api.patch(APPLICATION, &own);
+    assert_contains(prune(&fixture).await, "cannot compare");
+}
+
+#[tokio::test]
 async fn a_cascade_waits_for_an_application_that_has_not_hydrated_since() {
     for (seconds, expected) in [(100, "until Application \"argocd/new\" has seen"), (10, DESTROYS)] {
         let fixture = removed().await;

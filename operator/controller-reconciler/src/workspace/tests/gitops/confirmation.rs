@@ -77,6 +77,15 @@ async fn a_deleted_workspace_that_awaits_approval_offers_one_handover() {
     assert!(!fixture.held().await.contains("handover"));
 }
 
+// Guards: guarantee an-undeclared-destroy-needs-approval
+#[tokio::test]
+async fn the_rule_stops_the_destroy_if_the_helm_release_is_unreadable() {
+    let fixture = confirming(super::helm::from_flux()).await;
+    fixture.api.fail("helmreleases", 403);
+    super::helm::put_revision(&fixture, 1, "uninstalling", "app");
+    assert_contains(prune(&fixture).await, MATCHES);
+}
+
 #[tokio::test]
 async fn the_rule_ends_the_warning_about_an_unreadable_owner() {
     let fixture = confirming(tracked_by("infra", "app")).await;

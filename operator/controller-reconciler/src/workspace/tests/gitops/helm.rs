@@ -9,7 +9,7 @@ use super::*;
 
 const HELM_RELEASE: &str = "namespaces/flux/helmreleases/web";
 
-fn put_revision(fixture: &Fixture, version: u32, status: &str, workspace: &str) {
+pub(super) fn put_revision(fixture: &Fixture, version: u32, status: &str, workspace: &str) {
     put_revision_in(fixture, "team", version, status, workspace);
 }
 
@@ -88,7 +88,7 @@ async fn a_release_that_changes_the_namespace_is_evidence() {
 }
 
 /// The metadata of a Workspace that the HelmRelease `flux/web` deploys to the namespace `team`.
-fn from_flux() -> Value {
+pub(super) fn from_flux() -> Value {
     json!({
         "annotations": {"meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "team"},
         "labels": {"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "flux"},

@@ -16,6 +16,7 @@ use ashlar_controller_model::{
         sharing::{
             OutputsQuery, OutputsResponse, ProducerStatus, StateName, StateOutputs, is_current, shares_with,
         },
+        state_record::StateRecord,
     },
 };
 use ashlar_port::{ClusterAccess, RemoteStateLocation, StopFlag};
@@ -38,7 +39,7 @@ pub(crate) async fn read(
 ) -> Result<Option<StateOutputs>, String> {
     let Some(slot) = name.slot() else { return Ok(None) };
     let producer = match owner(operator, &slot).await {
-        Ok(Some(owner)) if shares_with(&owner, reader_namespace) => owner,
+        Ok(Owner::Found(owner)) if shares_with(&owner, reader_namespace) => *owner,
         Ok(_) | Err(kube::Error::SerdeError(_)) => return Ok(None),
         // The operator does not watch that namespace.
         Err(kube::Error::Api(status)) if status.code == 403 => return Ok(None),
@@ -78,33 +79,54 @@ pub(crate) async fn read(
 /// The error for a state that awaits its first comparison with its replica. `subject` names the state.
 pub(super) fn may_be_outdated(subject: &str) -> String {
     format!(
-        "{subject} may be outdated, because no comparison with its replica has succeeded yet. Check its Workspace."
+        "{subject} may be outdated, because no comparison with its replica has succeeded yet. Check its Workspace, or restore it."
     )
 }
 
 /// The Workspace that owns a state and still uses it. Other Workspaces can name the same state in their specs, but only
 /// the owner can share it.
-async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> {
+async fn owner(client: &Client, slot: &Slot) -> kube::Result<Owner> {
     let secrets = Api::<Secret>::namespaced(client.clone(), slot.namespace());
     let secret = secrets.get_metadata_opt(&slot.secret()).await?;
-    let Some(owner) = secret.and_then(|secret| StateEntry::from_metadata(&secret.metadata)?.owner) else {
-        return Ok(None);
+    let metadata = secret.map(|secret| secret.metadata).unwrap_or_default();
+    let Some(StateEntry {
+        owner: Some(owner),
+        record,
+        ..
+    }) = StateEntry::from_metadata(&metadata)
+    else {
+        return Ok(Owner::None);
     };
 
-    let workspace = Api::<Workspace>::namespaced(client.clone(), slot.namespace())
-        .get_opt(&owner.name)
-        .await?;
-    Ok(workspace.filter(|workspace| WorkspaceRef::of(workspace).slot().is_ok_and(|used| used == *slot)))
+    let workspaces = Api::<Workspace>::namespaced(client.clone(), slot.namespace());
+    let uses_state =
+        |workspace: &Workspace| WorkspaceRef::of(workspace).slot().is_ok_and(|used| used == *slot);
+    let is_released = || StateRecord::parse(record.as_deref()).released.is_some();
+    Ok(match workspaces.get_opt(&owner.name).await? {
+        Some(workspace) if uses_state(&workspace) => Owner::Found(Box::new(workspace)),
+        None if StateEntry::has_replica(&metadata) && !is_released() => Owner::Awaited,
+        _ => Owner::None,
+    })
+}
+
+enum Owner {
+    Found(Box<Workspace>),
+    /// The state has a replica, and its Workspace is missing without having released it. A restore creates the Secrets
+    /// before the Workspaces, so nothing has compared this state with the replica yet.
+    Awaited,
+    None,
 }
 
 /// The status of the Workspace that owns a state. If no Workspace owns it, the result accepts any state.
 pub(crate) async fn producer(operator: &Client, name: &StateName) -> Result<ProducerStatus, String> {
     let found = match name.slot() {
         Some(slot) => owner(operator, &slot).await,
-        None => Ok(None),
+        None => Ok(Owner::None),
     };
     match found {
-        Ok(owner) => Ok(owner.as_ref().map(ProducerStatus::of).unwrap_or_default()),
+        Ok(Owner::Found(owner)) => Ok(ProducerStatus::of(&owner)),
+        Ok(Owner::Awaited) => Ok(ProducerStatus::before_restore()),
+        Ok(Owner::None) => Ok(ProducerStatus::default()),
         Err(kube::Error::SerdeError(_)) => {
             Err("The Workspace of the state cannot be decoded. Check that Workspace.".to_owned())
         }
