@@ -13,8 +13,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
 use crate::support::{
-    MIRROR_PLACEHOLDER, installation::Installation, items, job::SECRET_TYPE, list_files, read_json,
-    resource_name, text,
+    MIRROR_PLACEHOLDER, installation::Installation, items, job, list_files, read_json, resource_name, text,
 };
 
 /// Reads the objects of a fixture, with times that do not depend on when it was recorded.
@@ -46,7 +45,7 @@ fn adjust_times(object: &mut Value) {
         "PlanApproval" => json!("2020-01-02T00:00:00Z"),
         // An approval of a preview must not be older than its PullRequest.
         "PullRequest" => json!("2020-01-01T00:00:00Z"),
-        "Secret" if object["type"] == SECRET_TYPE => json!(format!("{now:.0}")),
+        "Secret" if job::is_secret(object) => json!(format!("{now:.0}")),
         _ => object["metadata"]["creationTimestamp"].clone(),
     };
     for (pointer, value) in [

@@ -22,6 +22,7 @@ pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
     cluster.patch_object("configmap", "endpoint", &json!({"data": {"url": server.url()}}))?;
     let _operator = cluster.start_operator()?;
 
+    upgrade.replan("own", "Ready")?;
     upgrade.replan("passed", "Ready")?;
     cluster.annotate("awaited", "ashlar.dev/requestedAt", "outage")?;
     cluster.wait("awaited", "it still waits for the replica", |workspace| {

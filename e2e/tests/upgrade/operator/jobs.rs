@@ -71,7 +71,7 @@ pub(super) fn recorded_secret<'a>(upgrade: &'a Upgrade, name: &str) -> Result<&'
 }
 
 /// Gives a Job the address of this control plane, and a token that is bound to its Secret.
-fn grant_access(upgrade: &Upgrade, secret: &str) -> Result<()> {
+pub(super) fn grant_access(upgrade: &Upgrade, secret: &str) -> Result<()> {
     let cluster = upgrade.cluster;
     let token = cluster.kubectl(&[
         "create",

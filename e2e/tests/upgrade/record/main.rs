@@ -75,6 +75,8 @@ enum Case {
     Failures,
     /// Workspaces before and after the first comparison with their replicas.
     Comparison,
+    /// A reusable Job with its assigned runs, and their reports after its end.
+    ReusableJob,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -119,6 +121,7 @@ fn main() -> Result<()> {
             Case::Bookkeeping => operator::bookkeeping::record,
             Case::Failures => operator::failures::record,
             Case::Comparison => operator::comparison::record,
+            Case::ReusableJob => operator::reusable_job::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

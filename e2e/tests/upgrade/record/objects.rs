@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use crate::{
     ensure_portable,
     support::{
-        MIRROR_PLACEHOLDER, decode, installation::Installation, items, job::SECRET_TYPE, members, poll,
-        resource_name, text, write, write_json,
+        MIRROR_PLACEHOLDER, decode, installation::Installation, items, job, members, poll, resource_name,
+        text, write, write_json,
     },
 };
 
@@ -48,7 +48,7 @@ pub(crate) fn save(cluster: &Installation, objects: &[Value], output: &Path) -> 
     let mut states = json!({});
     for mut object in objects.iter().cloned() {
         // A Job's address and token are valid only for this control plane.
-        if object["type"] == SECRET_TYPE {
+        if job::is_secret(&object) {
             object["data"]["kubeconfig"] = json!("");
         }
         let name = text(&object["metadata"]["name"])?;

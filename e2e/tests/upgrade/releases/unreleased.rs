@@ -28,3 +28,15 @@ fn upgrade_v14_failed_and_recurring_changes_are_remembered() -> Result<()> {
 fn upgrade_v15_the_comparison_with_a_replica_is_remembered() -> Result<()> {
     run("v15/comparison", operator::comparison::check)
 }
+
+// Guards: format v15/reusable-job
+#[test]
+fn upgrade_v15_a_reusable_job_takes_its_assigned_runs() -> Result<()> {
+    run("v15/reusable-job", operator::reusable_job::check_assigned)
+}
+
+// Guards: format v15/reusable-job
+#[test]
+fn upgrade_v15_the_reports_of_a_reusable_job_are_read() -> Result<()> {
+    run("v15/reusable-job", operator::reusable_job::check_ended)
+}

@@ -6,6 +6,12 @@ use serde_json::Value;
 use super::{decode, installation::Installation, poll};
 
 pub(crate) const SECRET_TYPE: &str = "ashlar.dev/job";
+pub(crate) const REUSABLE_SECRET_TYPE: &str = "ashlar.dev/reusable-job";
+
+/// Whether the object is the Secret of a run or of a reusable Job.
+pub(crate) fn is_secret(object: &Value) -> bool {
+    object["type"] == SECRET_TYPE || object["type"] == REUSABLE_SECRET_TYPE
+}
 
 pub(crate) fn is_secret_of(secret: &Value, workspace: &str) -> bool {
     secret["type"] == SECRET_TYPE

@@ -11,6 +11,7 @@ pub(crate) mod interface;
 pub(crate) mod job;
 pub(crate) mod production;
 pub(crate) mod pull_request;
+pub(crate) mod reusable_job;
 pub(crate) mod user;
 
 use std::{

@@ -1,5 +1,5 @@
 //! Records recreated Workspaces before and after the first comparison with their replicas. Only `status.internal`
-//! distinguishes them from Workspaces that need the opposite treatment.
+//! distinguishes them from Workspaces that need the opposite treatment. A third Workspace has written its own state.
 
 use std::path::Path;
 
@@ -34,6 +34,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     // This control plane has no garbage collector.
     cluster.kubectl(&["delete", "runs,plans", "--all"])?;
 
+    replicate(&cluster, &server, "own", json!({}))?;
     passed["mode"] = json!("PlanOnly");
     create_workspace(&cluster, "passed", passed)?;
     cluster.wait_for("passed", "Ready")?;
