@@ -13,6 +13,7 @@ mod hosts;
 mod namespace;
 mod operator;
 mod private_cluster;
+pub mod production;
 mod prometheus;
 mod reader;
 mod sidecar;

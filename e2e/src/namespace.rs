@@ -9,15 +9,27 @@ use std::{
 use anyhow::{Context, Result, bail};
 use ashlar_testkit::{
     cluster::{Api, quota},
-    release::Release,
+    release::{Release, production_values},
 };
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::{Bench, JobRunner, World, apply, chart, reader::Reader};
+use crate::{
+    Bench, JobRunner, World, apply, chart,
+    production::{self, Colleagues},
+    reader::Reader,
+};
 
 /// How long a scenario waits for one result, on a slow and busy machine.
 const TIMEOUT: Duration = Duration::from_secs(180);
+
+/// The options with which `onboard` lets the core scenarios use their Secrets under the production values.
+const SCENARIO_SECRETS: [&str; 4] = [
+    "--secret=login",
+    "--secret=s",
+    "--secret=shared",
+    "--output-secret=demo:demo-outputs",
+];
 
 /// Sleeps between two polls of a wait that times out at `end`. A poll may start kubectl, so long waits poll less often.
 fn pause(end: Instant) {
@@ -36,6 +48,8 @@ pub struct Namespace {
     jobs: Option<JobRunner>,
     checks: Option<Box<Namespace>>,
     reader: Reader,
+    /// Set under the production values.
+    colleagues: Option<Colleagues>,
     /// The API paths of the chart's cluster-scoped objects.
     cluster_objects: Vec<String>,
 }
@@ -65,6 +79,7 @@ impl Namespace {
             jobs: None,
             checks: None,
             reader,
+            colleagues: None,
             cluster_objects: Vec::new(),
         })
     }
@@ -89,7 +104,12 @@ impl Namespace {
         ];
         let as_jobs = std::env::var_os("ASHLAR_E2E_JOBS")
             .map(|_| "jobs.mode=default,jobs.shareProviderSecret=true".to_owned());
-        let values = [&values, as_jobs.as_slice(), more].concat();
+        let is_production = std::env::var_os("ASHLAR_E2E_PRODUCTION").is_some();
+        let production = is_production
+            .then(production_values)
+            .transpose()?
+            .unwrap_or_default();
+        let values = [&values, as_jobs.as_slice(), &production, more].concat();
         if values.iter().any(|value| value.starts_with("jobs.mode=")) {
             self.jobs = Some(JobRunner::start(
                 &self.bench.ashlar,
@@ -103,6 +123,12 @@ impl Namespace {
         unique.extend(self.checks.as_ref().map(|checks| checks.name.as_str()));
         self.cluster_objects =
             chart::install(&self.bench, &self.name, &values, &unique).context("cannot install the chart")?;
+
+        if is_production {
+            let role_prefix = format!("ashlar-{}", self.name);
+            production::onboard(&self.bench, &self.name, &role_prefix, &SCENARIO_SECRETS)?;
+            self.colleagues = Some(Colleagues::start(&self.bench, &self.name)?);
+        }
         Ok(self)
     }
 
@@ -155,11 +181,29 @@ impl Namespace {
         self.bench.kubectl(&all)
     }
 
+    /// The client that writes Workspaces. Under the production values, it has only the editor role.
+    fn editor(&self) -> Api {
+        match self.colleagues {
+            Some(_) => production::developer(self.api()),
+            None => self.api().clone(),
+        }
+    }
+
     /// Applies a manifest.
     pub fn apply(&self, manifest: &str) -> Result<()> {
-        if apply::without_kubectl(&self.reader, &self.name, manifest).is_some() {
+        let is_workspace = ["kind: Workspace", r#""kind":"Workspace""#]
+            .iter()
+            .any(|text| manifest.contains(text));
+        let is_by_developer = is_workspace && self.colleagues.is_some();
+        let writer = Reader::with_api(if is_workspace {
+            self.editor()
+        } else {
+            self.api().clone()
+        });
+        if apply::without_kubectl(&writer, &self.name, manifest).is_some() {
             return Ok(());
         }
+
         // Parsing the OpenAPI description for a patch doubles kubectl's CPU time.
         let arguments = [
             "--namespace",
@@ -169,7 +213,14 @@ impl Namespace {
             "-f",
             "-",
         ];
-        self.bench.kubectl_with(&arguments, manifest).map(drop)
+        let user = if is_by_developer {
+            &production::AS_DEVELOPER[..]
+        } else {
+            &[]
+        };
+        self.bench
+            .kubectl_with(&[&arguments, user].concat(), manifest)
+            .map(drop)
     }
 
     /// Applies several objects with one command.
@@ -209,7 +260,7 @@ impl Namespace {
 
     /// Changes a Workspace by a merge patch.
     pub fn patch(&self, name: &str, patch: &Value) -> Result<()> {
-        self.api().patch_workspace(&self.name, name, patch)
+        self.editor().patch_workspace(&self.name, name, patch)
     }
 
     /// Approves the plan with this digest.

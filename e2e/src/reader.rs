@@ -19,6 +19,11 @@ impl Reader {
         }
     }
 
+    /// Sends the requests with this client instead.
+    pub fn with_api(api: Api) -> Self {
+        Self { api }
+    }
+
     /// The client, for other requests.
     pub fn api(&self) -> &Api {
         &self.api

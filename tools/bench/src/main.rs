@@ -27,7 +27,7 @@ struct Cli {
 
 #[derive(clap::Subcommand)]
 enum Task {
-    Bench(Args),
+    Bench(Box<Args>),
     Screenshots(screenshots::Args),
 }
 

@@ -8,7 +8,7 @@ use ashlar_testkit::tools::Group;
 
 use crate::step::{self, Step};
 use crate::testing::node;
-use crate::testing::suite::{Environment, Suite, any};
+use crate::testing::suite::{Environment, Suite, Values, any};
 
 /// Run the end-to-end tests, or those that match a name.
 #[derive(clap::Args)]
@@ -29,6 +29,9 @@ pub(crate) struct Args {
     /// Execute the scenarios' plans and applies as Jobs.
     #[arg(long)]
     jobs: bool,
+    /// Run only the core scenarios, under the production values.
+    #[arg(long, conflicts_with = "jobs")]
+    production: bool,
     /// Omit the ResourceQuotas, the LimitRanges and the enforcement of permissions for owner references.
     #[arg(long)]
     plain: bool,
@@ -154,8 +157,8 @@ fn select(args: &Args) -> Result<Suite> {
     let mut suite = match name {
         Some("node") => {
             ensure!(
-                args.dir.is_none() && !args.jobs && !args.plain,
-                "the node tests start their own cluster: omit --dir, --jobs and --plain"
+                args.dir.is_none() && !args.jobs && !args.production && !args.plain,
+                "the node tests start their own cluster: omit --dir, --jobs, --production and --plain"
             );
             node::check_prerequisites()?;
             let runs_ignored = filter.is_some_and(|filter| filter.contains("long"));
@@ -189,12 +192,20 @@ fn select(args: &Args) -> Result<Suite> {
     if args.jobs {
         suite.filter += &format!(" & !{}", any("test", IN_PROCESS_ONLY));
     }
+    if args.production {
+        suite.filter += &format!(" & {}", super::test::core::scenarios());
+        suite.has_pool = false;
+    }
     Ok(Suite {
         environment: Environment::Scenarios {
             is_strict: !args.plain,
             directory: args.dir.clone(),
         },
-        uses_jobs: args.jobs,
+        values: match (args.jobs, args.production) {
+            (true, _) => Values::Jobs,
+            (_, true) => Values::Production,
+            _ => Values::Default,
+        },
         ashlar: args.ashlar.clone(),
         ..suite
     })

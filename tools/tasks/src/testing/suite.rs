@@ -60,10 +60,20 @@ pub(crate) struct Suite {
     pub(crate) environment: Environment,
     /// Whether to start the control planes that the upgrade tests borrow. Otherwise each of them starts its own.
     pub(crate) has_pool: bool,
-    /// Whether the operator executes its runs as Jobs.
-    pub(crate) uses_jobs: bool,
+    pub(crate) values: Values,
     /// A binary to test instead of the development build.
     pub(crate) ashlar: Option<PathBuf>,
+}
+
+/// The chart values of the scenarios.
+#[derive(Clone, Copy, Default)]
+pub(crate) enum Values {
+    #[default]
+    Default,
+    /// The operator executes its runs as Jobs.
+    Jobs,
+    /// `values-production.yaml`, in a namespace that is set up as the production guide does.
+    Production,
 }
 
 impl Suite {
@@ -122,8 +132,10 @@ impl Suite {
         }
         tools::build(&self.tools)?.set(&mut command);
         command.env("ASHLAR_BIN", ashlar);
-        if self.uses_jobs {
-            command.env("ASHLAR_E2E_JOBS", "true");
+        match self.values {
+            Values::Default => {}
+            Values::Jobs => _ = command.env("ASHLAR_E2E_JOBS", "true"),
+            Values::Production => _ = command.env("ASHLAR_E2E_PRODUCTION", "true"),
         }
         if let Environment::Scenarios { is_strict: false, .. } = self.environment {
             command.env("ASHLAR_E2E_PLAIN", "true");

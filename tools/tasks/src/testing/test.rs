@@ -2,7 +2,7 @@
 //!
 //! The selection never depends on the commit. The table at the end has the line `N passed, N failed, N skipped`.
 
-mod core;
+pub(super) mod core;
 mod rest;
 
 use std::process::Command;

@@ -26,6 +26,8 @@ const MAX_ATTEMPTS: u32 = 30;
 pub struct Api {
     /// The socket of the proxy.
     pub socket: PathBuf,
+    /// Further headers of each request, with their line ends.
+    headers: String,
 }
 
 impl Api {
@@ -36,6 +38,19 @@ impl Api {
     pub fn of(kubeconfig: &Path) -> Self {
         Self {
             socket: kubeconfig.with_file_name(SOCKET),
+            headers: String::new(),
+        }
+    }
+
+    /// The client of another user, who has only these groups.
+    #[must_use]
+    pub fn impersonate(&self, user: &str, groups: &[&str]) -> Self {
+        let groups = groups
+            .iter()
+            .map(|group| format!("Impersonate-Group: {group}\r\n"));
+        Self {
+            socket: self.socket.clone(),
+            headers: format!("Impersonate-User: {user}\r\n{}", String::from_iter(groups)),
         }
     }
 
@@ -58,7 +73,8 @@ impl Api {
             }
             thread::sleep(Duration::from_millis(50));
         }
-        Ok((Self { socket }, proxy))
+        let headers = String::new();
+        Ok((Self { socket, headers }, proxy))
     }
 
     /// Creates a Workspace with this spec.
@@ -110,8 +126,9 @@ impl Api {
         };
         let request = format!(
             "{method} {path} HTTP/1.0\r\nHost: localhost\r\nContent-Type: {content_type}\r\n\
-             Content-Length: {}\r\n\r\n{body}",
-            body.len()
+             Content-Length: {}\r\n{}\r\n{body}",
+            body.len(),
+            self.headers
         );
         let mut attempts = 1;
         loop {

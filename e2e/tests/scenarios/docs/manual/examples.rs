@@ -3,8 +3,11 @@
 use std::{collections::BTreeMap, env, fs, thread::sleep, time::Instant};
 
 use anyhow::{Context, Result, ensure};
-use ashlar_e2e::Bench;
-use ashlar_testkit::{layout, process, testbed::pool};
+use ashlar_e2e::{
+    Bench, JobRunner,
+    production::{self, Colleagues},
+};
+use ashlar_testkit::{layout, process, release::production_values, testbed::pool, tools::KubernetesVersion};
 
 use super::{
     catalog, files,
@@ -20,6 +23,16 @@ const SETUP_DIRECTORY: &str = "e2e/tests/scenarios/docs/manual/setup";
 const SELECTION: &str = "ASHLAR_EXAMPLES";
 /// `.config/nextest.toml` reserves this number of threads.
 const CONCURRENCY: usize = 4;
+/// The chart's values cannot affect these examples.
+const WITHOUT_OPERATOR: [&str; 5] = [
+    "actions",
+    "command-line",
+    "deferral",
+    "environments",
+    "local-preview",
+];
+/// The options with which `onboard` lets the Workspaces of the examples read their Secrets.
+const EXAMPLE_SECRETS: [&str; 2] = ["--secret=database", "--secret=tfstate-default-network"];
 
 fn load_selected() -> Result<BTreeMap<String, Vec<Block>>> {
     let mut blocks = Vec::new();
@@ -44,9 +57,25 @@ fn load_selected() -> Result<BTreeMap<String, Vec<Block>>> {
         .collect()
 }
 
-fn run(bench: &Bench, name: &str, blocks: &[Block]) -> Result<()> {
+#[derive(Clone, Copy, PartialEq)]
+enum Values {
+    /// An administrator runs all commands.
+    Default,
+    /// The commands run as the users of the production guide.
+    Production,
+}
+
+fn run(bench: &Bench, values: Values, name: &str, blocks: &[Block]) -> Result<()> {
     bench.kubectl(&["create", "namespace", name])?;
     let mut terminal = Terminal::open(bench, name)?;
+    let mut _team = None;
+    if values == Values::Production {
+        production::onboard(bench, name, "ashlar", &EXAMPLE_SECRETS)?;
+        let jobs = JobRunner::start(&bench.ashlar, &bench.kubeconfig, name)?;
+        _team = Some((jobs, Colleagues::start(bench, name)?));
+        terminal = terminal.with_prelude(include_str!("team.sh").to_owned());
+    }
+
     let setup = layout::root().join(format!("{SETUP_DIRECTORY}/{name}.sh"));
     if fs::exists(&setup)? {
         terminal.run(&format!("bash -euo pipefail {setup:?}"), false)?;
@@ -56,22 +85,39 @@ fn run(bench: &Bench, name: &str, blocks: &[Block]) -> Result<()> {
 
 #[test]
 fn examples_print_the_output_that_the_manual_shows() -> Result<()> {
+    run_all(Values::Default)
+}
+
+#[test]
+fn examples_work_for_a_team_under_the_production_values() -> Result<()> {
+    if KubernetesVersion::selected()?.skip_without_mutating_policies() {
+        return Ok(());
+    }
+    run_all(Values::Production)
+}
+
+#[expect(clippy::print_stderr, reason = "each result is printed when its example ends")]
+fn run_all(values: Values) -> Result<()> {
     process::need("jq", "run the examples of the manual")?;
-    let examples = Vec::from_iter(load_selected()?);
+    let mut examples = Vec::from_iter(load_selected()?);
+    examples.retain(|(name, _)| values == Values::Default || !WITHOUT_OPERATOR.contains(&name.as_str()));
     ensure!(!examples.is_empty(), "the manual has no marked examples");
     let bench = Bench::private("manual")?;
-    let values = format!(
+    let mut settings = vec![format!(
         "crds.install=false,providerMirrors={{{}}}",
         bench.mirror.display()
-    );
-    process::output(&mut release(&bench)?.install(&[values]))?;
+    )];
+    if values == Values::Production {
+        settings.extend(production_values()?);
+    }
+    process::output(&mut release(&bench)?.install(&settings))?;
     let operator = OperatorProcess::start(&bench)?;
     sleep(ACTIVATION_DELAY);
 
     // Each result is printed immediately, so that it survives a timeout of the whole test.
     let failures = pool::run(examples.len(), CONCURRENCY, CONCURRENCY, |index, _permit| {
         let ((name, blocks), start) = (&examples[index], Instant::now());
-        let result = run(&bench, name, blocks);
+        let result = run(&bench, values, name, blocks);
         match &result {
             Ok(()) => eprintln!("PASS {name} ({:.0?})", start.elapsed()),
             Err(error) => eprintln!("FAIL {name}: {error:#}\n"),

@@ -18,7 +18,7 @@ use crate::comparison::oracle;
 use crate::release::dist;
 use crate::step::{self, Run, Skipped};
 use crate::supervise;
-use crate::testing::suite::Suite;
+use crate::testing::suite::{Suite, Values};
 use crate::testing::{e2e, node};
 
 /// The deadline of a campaign or a comparison. At their full size, some take over an hour.
@@ -86,7 +86,7 @@ impl Work {
             Self::IgnoredTests { fixture, filter } => test(run, fixture.suite(filter)?, binary),
             Self::ScenariosWithJobs(filter) => {
                 let mut suite = e2e::suite("--test scenarios", filter.clone());
-                suite.uses_jobs = true;
+                suite.values = Values::Jobs;
                 test(run, suite, binary)
             }
             Self::OtherKubernetes { version, names } => other_kubernetes(run, version, names, binary),

@@ -147,6 +147,6 @@ pub(super) fn unit_tests() -> String {
 }
 
 /// The filterset of the scenarios.
-pub(super) fn scenarios() -> String {
+pub(crate) fn scenarios() -> String {
     any("test", SCENARIOS.map(|name| format!("={name}")))
 }

@@ -13,7 +13,7 @@ use super::{conformance, core, install, program};
 use crate::release::dist;
 use crate::repository::lint;
 use crate::step::{Run, Skipped, Stage, Step};
-use crate::testing::suite::{Environment, Suite, any};
+use crate::testing::suite::{Environment, Suite, Values, any};
 use crate::testing::{e2e, node};
 
 const TARGETS: &str = "--bins --tests";
@@ -75,8 +75,12 @@ pub(super) fn stages() -> Vec<Stage> {
         )
     };
     let with_jobs = Suite {
-        uses_jobs: true,
+        values: Values::Jobs,
         ..e2e::suite("--test scenarios", any("test", JOB_SAMPLE))
+    };
+    let in_production = Suite {
+        values: Values::Production,
+        ..e2e::suite("--test scenarios", core::scenarios())
     };
     let stores = Suite {
         targets: "--test real_cluster".to_owned(),
@@ -97,6 +101,7 @@ pub(super) fn stages() -> Vec<Stage> {
                 integration.step("integration tests"),
                 stores.step("stores on a cluster"),
                 with_jobs.step("scenarios with Jobs"),
+                in_production.step("core scenarios in production"),
             ],
         ],
     ]
