@@ -24,7 +24,8 @@ use crate::{
 const TIMEOUT: Duration = Duration::from_secs(180);
 
 /// The options with which `onboard` lets the core scenarios use their Secrets under the production values.
-const SCENARIO_SECRETS: [&str; 4] = [
+const SCENARIO_SECRETS: [&str; 5] = [
+    "--secret=git",
     "--secret=login",
     "--secret=s",
     "--secret=shared",
@@ -181,8 +182,13 @@ impl Namespace {
         self.bench.kubectl(&all)
     }
 
+    /// Whether the chart has the production values.
+    pub fn is_production(&self) -> bool {
+        self.colleagues.is_some()
+    }
+
     /// The client that writes Workspaces. Under the production values, it has only the editor role.
-    fn editor(&self) -> Api {
+    pub fn editor(&self) -> Api {
         match self.colleagues {
             Some(_) => production::developer(self.api()),
             None => self.api().clone(),
@@ -194,7 +200,7 @@ impl Namespace {
         let is_workspace = ["kind: Workspace", r#""kind":"Workspace""#]
             .iter()
             .any(|text| manifest.contains(text));
-        let is_by_developer = is_workspace && self.colleagues.is_some();
+        let is_by_developer = is_workspace && self.is_production();
         let writer = Reader::with_api(if is_workspace {
             self.editor()
         } else {

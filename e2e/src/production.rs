@@ -162,7 +162,7 @@ fn approve_plans(admin: &Api, namespace: &str) -> Result<()> {
     Ok(())
 }
 
-/// The number of approvals that the plan lacks, if the chart's policies are the only reason why it needs any.
+/// The number of approvals that the plan lacks, if it would need no more of them without the chart's policies.
 fn missing_approvals(workspace: &Value) -> Option<usize> {
     let status = &workspace["status"];
     let obstacles = status["obstacles"].as_array()?;
@@ -172,8 +172,20 @@ fn missing_approvals(workspace: &Value) -> Option<usize> {
         let message = obstacle["message"].as_str().unwrap_or_default();
         CHART_POLICIES.iter().any(|policy| message.contains(policy))
     };
+    // An obstacle without a requirement of its own needs one approval, but stays listed until the whole plan is approved.
+    // Without the chart's policies, `approvedPlan` would be that approval.
+    let has_approval = workspace["spec"]["approval"]["approvedPlan"] == status["plan"]["digest"]
+        || of_gate
+            .iter()
+            .any(|obstacle| obstacle["approvals"]["present"].as_u64() > Some(0));
+    let is_approved = |obstacle: &&Value| {
+        has_approval && obstacle["effect"] == "NeedsApproval" && obstacle["approvals"].is_null()
+    };
     let is_current = status["observedGeneration"] == workspace["metadata"]["generation"];
-    if !is_current || !of_gate.iter().all(is_from_chart) {
+    let is_blocked = of_gate
+        .iter()
+        .any(|obstacle| !is_from_chart(obstacle) && !is_approved(obstacle));
+    if !is_current || is_blocked {
         return None;
     }
 

@@ -44,6 +44,23 @@ fn secret(password: &str) -> String {
     format!("apiVersion: v1\nkind: Secret\nmetadata: {{name: login}}\nstringData: {{password: {password}}}\n")
 }
 
+/// Sets `approvedPlan` to a digest that is not the pending plan's, and waits for the operator's response.
+fn approve_other_plan(namespace: &Namespace, digest: &str) -> Result<()> {
+    // The production values require a named approver, so the operator does not look at `approvedPlan`.
+    let expected = if namespace.is_production() {
+        json!({"state": "Pending"})
+    } else {
+        json!({"state": "Refused", "refused": digest})
+    };
+
+    namespace.approve("demo", digest)?;
+    namespace.wait("demo", "the digest approves nothing", |workspace| {
+        let status = &workspace["status"];
+        let is_current = status["observedGeneration"] == workspace["metadata"]["generation"];
+        (is_current && status["approval"] == expected).then_some(())
+    })
+}
+
 // Guards: guarantee an-apply-matches-its-review
 #[test]
 fn only_the_full_digest_approves_a_plan() -> Result<()> {
@@ -74,11 +91,7 @@ fn only_the_full_digest_approves_a_plan() -> Result<()> {
     assert_eq!(workspace["status"]["approval"]["state"], "Pending");
 
     // The operator rejects a wrong digest. The API server rejects a truncated one.
-    let wrong = format!("sha256:{}", "0".repeat(64));
-    namespace.approve("demo", &wrong)?;
-    namespace.wait("demo", "the wrong digest is rejected", |workspace| {
-        (workspace["status"]["approval"] == json!({"state": "Refused", "refused": wrong})).then_some(())
-    })?;
+    approve_other_plan(&namespace, &format!("sha256:{}", "0".repeat(64)))?;
     assert_eq!(
         condition(&namespace.workspace("demo")?, "AwaitingApproval").as_deref(),
         Some("True")
@@ -88,10 +101,7 @@ fn only_the_full_digest_approves_a_plan() -> Result<()> {
     // A changed value invalidates the plan, so its digest no longer approves anything.
     namespace.apply(&secret("hunter23"))?;
     let fresh = namespace.pending("demo", &digest)?;
-    namespace.approve("demo", &digest)?;
-    namespace.wait("demo", "the old digest is rejected", |workspace| {
-        (workspace["status"]["approval"]["refused"] == digest.as_str()).then_some(())
-    })?;
+    approve_other_plan(&namespace, &digest)?;
 
     namespace.approve("demo", &fresh)?;
     let workspace = namespace.wait_for("demo", "Ready", "True")?;

@@ -47,7 +47,7 @@ fn manifest(name: &str, mut spec: Value) -> String {
     json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Operation", "metadata": {"name": name}, "spec": spec}).to_string()
 }
 
-/// The chart's roles grant the verbs `resolve` and `import` together, so `bob` gets a role with only the first.
+/// The chart's roles grant the verbs `resolve` and `import` together, so `carol` gets a role with only the first.
 fn check_import_by_resolution(team: &Team) -> Result<()> {
     let api_version = "rbac.authorization.k8s.io/v1";
     let role = json!({
@@ -57,7 +57,7 @@ fn check_import_by_resolution(team: &Team) -> Result<()> {
     let binding = json!({
         "apiVersion": api_version, "kind": "RoleBinding", "metadata": {"name": "resolver"},
         "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "resolver"},
-        "subjects": [{"kind": "User", "name": "bob"}],
+        "subjects": [{"kind": "User", "name": "carol"}],
     });
     team.namespace.apply_all([role, binding])?;
 
@@ -66,12 +66,12 @@ fn check_import_by_resolution(team: &Team) -> Result<()> {
         team.user(user)
             .kubectl("create --dry-run=server -f -", &manifest("resolution", spec))
     };
-    eventually("bob may resolve a change without an import", || {
-        Ok(resolve("bob", "absent", json!(true)).is_ok())
+    eventually("carol may resolve a change without an import", || {
+        Ok(resolve("carol", "absent", json!(true)).is_ok())
     })?;
 
     assert_fails(
-        resolve("bob", "importID", json!("pot-a-1")),
+        resolve("carol", "importID", json!("pot-a-1")),
         "also needs the verb import",
     );
     resolve("author", "importID", json!("pot-a-1")).map(drop)
@@ -160,7 +160,10 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     decide("bob", "approve")?;
     namespace.wait_reason(NAME, "Applied")?;
     let remove = json!({"type": "StateRemove", "requester": "author", "address": "kiln_pot.b"});
-    assert_fails(bob.plugin("taint pots kiln_pot.a"), "needs the verb taint");
+    assert_fails(
+        team.user("carol").plugin("taint pots kiln_pot.a"),
+        "needs the verb taint",
+    );
     check_import_by_resolution(&team)?;
     assert_fails(
         team.user("admin")

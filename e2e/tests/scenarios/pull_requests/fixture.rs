@@ -125,7 +125,7 @@ impl<H: GitHost> Fixture<H> {
         });
         merge(&mut spec, overrides);
         self.namespace
-            .api()
+            .editor()
             .create_workspace(&self.namespace.name, name, &spec)
     }
 

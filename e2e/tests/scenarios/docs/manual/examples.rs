@@ -32,7 +32,11 @@ const WITHOUT_OPERATOR: [&str; 5] = [
     "local-preview",
 ];
 /// The options with which `onboard` lets the Workspaces of the examples read their Secrets.
-const EXAMPLE_SECRETS: [&str; 2] = ["--secret=database", "--secret=tfstate-default-network"];
+const EXAMPLE_SECRETS: [&str; 3] = [
+    "--secret=database",
+    "--secret=tfstate-default-network",
+    "--secret=ashlar-journal-default-network",
+];
 
 fn load_selected() -> Result<BTreeMap<String, Vec<Block>>> {
     let mut blocks = Vec::new();

@@ -54,6 +54,9 @@ pub(crate) async fn read(
         .as_ref()
         .is_ok_and(|objects| objects.identity_error.is_none() && !objects.is_forbidden);
     let readable_secret = is_permitted.then_some(&*encryption.secret_ref.name);
+    let are_objects_read = objects
+        .as_ref()
+        .is_ok_and(|objects| objects.identity_error.is_none());
     let current = KeySet::of(encryption, &uid, objects);
     let is_deleted = workspace.metadata.deletion_timestamp.is_some();
 
@@ -75,6 +78,12 @@ pub(crate) async fn read(
                 keyring: Keyring::new(&encryption.secret_ref.name, &BTreeMap::new(), None)?,
                 ..StateKeys::default()
             });
+        }
+        // The cause is the ServiceAccount or any of the Workspace's Secrets, so a new key would not help.
+        (Err(cause), _) if !are_objects_read => {
+            return Err(format!(
+                "{cause} The encrypted state is neither read nor written until this is fixed."
+            ));
         }
         // Do not continue with the copy alone. The state would be written with a key that only the operator has, so it
         // could not be decrypted after a restore from a backup.

@@ -8,6 +8,8 @@ kind: Workspace
 metadata: {name: network}
 spec:
   approval: {policy: Auto}
+  # Only a reader with a ServiceAccount needs this.
+  outputs: {shareWith: [dependencies]}
   source:
     inline:
       files:
