@@ -17,5 +17,6 @@ spec:
 EOF
 kubectl wait workspace/network --for=condition=Ready
 kubectl ashlar state rm network terraform_data.subnet
+kubectl wait operations --all --for=jsonpath='{.status.phase}'=Succeeded
 kubectl wait workspace/network --for=condition=AwaitingApproval
 kubectl patch workspace network --type=merge -p 'spec: {approval: {policy: Manual}}'
