@@ -171,6 +171,17 @@ impl FairQueue {
         }
     }
 
+    /// Completes once a whole `period` has passed without an admission.
+    pub async fn stalled(&self, period: Duration) {
+        loop {
+            let earlier = self.state.lock().turn;
+            tokio::time::sleep(period).await;
+            if self.state.lock().turn == earlier {
+                return;
+            }
+        }
+    }
+
     /// Changes the state, then fills the free slots.
     fn update(self: &Arc<Self>, change: impl FnOnce(&mut State)) {
         let state = &mut *self.state.lock();
@@ -315,6 +326,20 @@ mod tests {
             }
         }
         order
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_queue_stalls_only_while_it_admits_nothing() {
+        let (queue, period) = (FairQueue::new(1), Duration::from_secs(60));
+        let start = tokio::time::Instant::now();
+        let short_runs = async {
+            for _ in 0..3 {
+                tokio::time::sleep(Duration::from_secs(50)).await;
+                drop(queue.admit("a").await);
+            }
+        };
+        tokio::join!(queue.stalled(period), short_runs);
+        assert_eq!(start.elapsed(), 4 * period);
     }
 
     #[test]

@@ -43,6 +43,9 @@ use crate::manager::{
     settings::{LocalSettings, WorkRoot},
 };
 
+/// If a queue starts no run for this long, its slots may be held by runs that hang.
+const MAX_STALL: Duration = Duration::from_secs(30);
+
 /// The resources that the runs of a Job share.
 pub(super) struct Worker {
     pub(super) args: OperatorArgs,
@@ -90,8 +93,8 @@ impl Worker {
         })
     }
 
-    /// Claims a run, executes it and reports its result. If the run is still in `queue` after `max_wait`, it is
-    /// declined instead. Returns why the Job has stopped the run, if it has.
+    /// Claims a run, executes it and reports its result. If the run is still in `queue` after `max_wait`, or when that
+    /// queue has stalled, it is declined instead. Returns why the Job has stopped the run, if it has.
     pub(super) async fn execute(
         &self,
         mailbox: &Mailbox,
@@ -111,7 +114,7 @@ impl Worker {
         };
         let changed = Arc::new(Notify::new());
         let notify = changed.clone();
-        let limits = ConcurrencyLimits::uniform(queue);
+        let limits = ConcurrencyLimits::uniform(queue.clone());
         let executor =
             InProcessExecutor::new(self.resources.clone(), limits, self.spans.clone(), move |_| {
                 notify.notify_one()
@@ -131,7 +134,7 @@ impl Worker {
         };
         let decline_if_late = async {
             if let Some(max_wait) = max_wait {
-                tokio::time::sleep(max_wait).await;
+                let _ = tokio::time::timeout(max_wait, queue.stalled(MAX_STALL)).await;
                 if executor.is_queued(&run) {
                     stopped.get_or_init(|| JobStop::Declined);
                     executor.cancel(&run).await?;
