@@ -116,7 +116,7 @@ pub(crate) fn pending() -> Observation {
         outputs_error: None,
         awaits_comparison: false,
         has_unfinished_cutover: false,
-        is_input_forbidden: false,
+        misconfiguration: None,
         replica: ObservedReplica::default(),
     }
 }

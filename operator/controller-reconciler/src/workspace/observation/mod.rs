@@ -74,8 +74,8 @@ pub(crate) struct Observation {
     pub(crate) has_unreadable_outputs: bool,
     /// Why the state or the inputs could not be read.
     pub(crate) unreadable: Option<String>,
-    /// Whether the API server forbids reading a referenced object. `unreadable` is then set too.
-    pub(crate) is_input_forbidden: bool,
+    /// What a person must correct, if `unreadable` does not end by itself.
+    pub(crate) misconfiguration: Option<Misconfiguration>,
 
     // The state.
     /// The stored state. It is meaningful only if [`Self::is_reliable`] holds.
@@ -430,6 +430,15 @@ pub(crate) struct ObservedPlan {
     pub(crate) held: Vec<(Hold, ChangeSet)>,
     /// Whether a hold covers all addresses, because the affected ones are unknown.
     pub(crate) has_unlimited_holds: bool,
+}
+
+/// A cause of an unreadable state or input that retries do not remove.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Misconfiguration {
+    /// The API server forbids reading a referenced object.
+    ForbiddenInput,
+    /// The keys of `spec.state.encryption` are missing or invalid, or the ServiceAccount that reads them is.
+    UnusableKeys,
 }
 
 /// The failure of the last run.

@@ -150,7 +150,7 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
         outputs_error: None,
         awaits_comparison: false,
         has_unfinished_cutover: false,
-        is_input_forbidden: false,
+        misconfiguration: None,
     }
 }
 

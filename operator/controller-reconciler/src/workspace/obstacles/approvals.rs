@@ -22,6 +22,8 @@ use super::obstacle::{Obstacle, Stops};
 use crate::{policy::Findings, workspace::observation::Observation};
 
 const SPEC_REQUIREMENT: &str = "spec.approval.require";
+const SEVERAL_AUTHORS: &str = "The change has several authors, whose approvals do not count. If nobody else can approve, undo \
+                               the edits until the plan is empty, and let one person repeat them.";
 const NO_APPROVALS_WHILE_TERMINATING: &str = "No PlanApproval can be created in a terminating namespace.";
 
 /// The result of counting the approvals of the pending plan.
@@ -221,6 +223,9 @@ fn add_progress(
         let progress = progress(observed, requirement, shortfall);
         let sentence = describe_progress(&observed.findings, &progress, origin, requirement);
         obstacle.message = append_sentence(&obstacle.message, &sentence);
+        if progress.excluded_users.len() > 1 {
+            obstacle.remedy = append_sentence(&obstacle.remedy, SEVERAL_AUTHORS);
+        }
         obstacle.approvals = Some(progress);
         true
     });

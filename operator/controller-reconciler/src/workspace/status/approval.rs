@@ -27,10 +27,11 @@ pub(super) fn after(
     decision: &Decision,
 ) -> Option<ApprovalStatus> {
     let standing = status.plan.as_ref().map(|plan| plan.standing);
-    // `Change` (such as a dependency) and `Locking` stop both applies and plans. If the latest plan is still valid and
-    // can be applied, such an obstacle delays its apply. Otherwise the obstacle delays the next plan.
+    // `Change` (such as a dependency), `Locking` and `Task` (such as the backoff after a Job that did not start) stop both
+    // applies and plans. If the latest plan is still valid and can be applied, such an obstacle delays its apply.
+    // Otherwise the obstacle delays the next plan.
     let is_at_gate = |stops| match stops {
-        Stops::Change | Stops::Locking { .. } => {
+        Stops::Change | Stops::Locking { .. } | Stops::Task => {
             observed.current_plan().is_some() && !observed.is_read_only()
         }
         stops => matches!(stops, Stops::Gate | Stops::Apply),

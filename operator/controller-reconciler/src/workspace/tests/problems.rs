@@ -96,3 +96,14 @@ async fn a_new_plan_does_not_restart_the_wait_for_approval() {
     fixture.finish_apply(1).await;
     assert_eq!(fixture.status().internal, None);
 }
+
+#[tokio::test]
+async fn a_missing_encryption_key_names_a_person() {
+    let fixture = Fixture::applied().await;
+    fixture.edit(json!({"state": {"encryption": {"secretRef": {"name": "absent"}, "activeKey": "first"}}}));
+    assert_contains(fixture.held().await, "False/Unreadable");
+    assert_eq!(
+        fixture.status().obstacles[0].removed_by,
+        ashlar_api::Remover::Editor
+    );
+}

@@ -1,6 +1,6 @@
 //! PlanApprovals at the gate.
 
-use ashlar_api::{AUTHOR, AUTHOR_TYPE};
+use ashlar_api::{AUTHOR, AUTHOR_TYPE, ApprovalState};
 
 use super::*;
 
@@ -258,4 +258,31 @@ async fn an_approval_does_not_survive_an_edit_during_a_suspension() {
             "{waiting}"
         );
     }
+}
+
+#[tokio::test]
+async fn several_authors_learn_how_to_continue() {
+    let fixture = excluding_author().await;
+    let remedy = || fixture.status().obstacles[0].remedy.clone();
+    assert!(!remedy().contains("several authors"), "{}", remedy());
+
+    set_author(&fixture, "bob", json!({"interval": "1h"}));
+    fixture.reconcile().await;
+    assert_contains(remedy(), "let one person repeat them");
+}
+
+#[tokio::test]
+async fn decisions_are_reported_while_a_job_that_did_not_start_awaits_its_retry() {
+    let fixture = Fixture::pending().await;
+    let state = || fixture.status().approval.unwrap().state;
+    fixture.review("bob", json!({}));
+    assert!(fixture.starts_apply().await);
+    fixture
+        .finish(Err(RunError::failed(Reason::JobFailed, "no quota")))
+        .await;
+    assert_eq!(state(), ApprovalState::Approved);
+
+    fixture.review("carol", json!({"spec": {"decision": "Reject"}}));
+    fixture.reconcile().await;
+    assert_eq!(state(), ApprovalState::Rejected);
 }

@@ -9,11 +9,16 @@ use ashlar_controller_model::{run::request::HandledAnnotations, settings::inputs
 
 use crate::{
     resolve::{
-        Resolution, objects::ReferencedObjects, provider_configs::SharedConfigs, resolve,
-        retained::RetainedInputs, source::History,
+        Resolution,
+        encryption::KeySet,
+        objects::{ReferencedObjects, state_encryption},
+        provider_configs::SharedConfigs,
+        resolve,
+        retained::RetainedInputs,
+        source::History,
     },
     workspace::{
-        observation::ObservedState,
+        observation::{Misconfiguration, ObservedState},
         observe::{
             annotations::reconcile_request,
             backend, drift,
@@ -35,8 +40,7 @@ pub(crate) struct Resolved {
     pub(crate) inputs: Option<Result<String, InputError>>,
     /// The first thing that could not be read.
     pub(crate) unreadable: Option<String>,
-    /// Whether the API server forbids reading a referenced object.
-    pub(crate) is_input_forbidden: bool,
+    pub(crate) misconfiguration: Option<Misconfiguration>,
     /// A copy of the referenced objects, to be stored for a later destroy.
     pub(crate) retainable: Option<RetainedInputs>,
     pub(crate) has_unreadable_outputs: bool,
@@ -89,7 +93,7 @@ pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, content
                     found.inputs = Some(Err(error.to_missing_input()));
                 }
                 Err(error) => {
-                    found.is_input_forbidden = error.is_forbidden();
+                    found.misconfiguration = error.is_forbidden().then_some(Misconfiguration::ForbiddenInput);
                     found.add_error(error.to_string());
                 }
             }
@@ -122,6 +126,10 @@ fn resolve_inputs(
     let mut resolution = resolve(workspace, history, objects, configs, subject.capabilities, keys);
     if found.unreadable.is_none() {
         backend::track_trial(status, spec, &found.stored.state, &mut resolution, keys);
+    } else if state_encryption(spec)
+        .is_some_and(|encryption| KeySet::of(encryption, "", Ok(objects)).is_err())
+    {
+        found.misconfiguration = Some(Misconfiguration::UnusableKeys);
     }
 
     found.inputs = Some(match &resolution.current {

@@ -99,7 +99,7 @@ pub(crate) fn collect(
         is_new_to_flux: stored.record.baseline.is_new_to_flux(&spec.plan) && spec.source.source_ref.is_some(),
         has_unreadable_outputs: resolved.has_unreadable_outputs,
         unreadable: resolved.unreadable.clone(),
-        is_input_forbidden: resolved.is_input_forbidden,
+        misconfiguration: resolved.misconfiguration,
 
         // The state.
         state: stored.state.clone(),

@@ -6,12 +6,14 @@
 use ashlar_api::{Mode, Reason, Remover};
 
 use crate::workspace::{
-    observation::{Observation, task::Task},
+    observation::{Misconfiguration, Observation, task::Task},
     obstacles::obstacle::{Obstacle, Stops},
 };
 
 const GRANT_REMEDY: &str = "Grant the permission, or correct the reference. If the ServiceAccount comes from kubectl ashlar \
                             onboard, repeat that command with --secret for each Secret. The operator then retries.";
+const KEYS_REMEDY: &str = "Correct spec.state.encryption or spec.serviceAccountName, or ask an administrator to provide the \
+                           key or the account. The operator then retries.";
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     // This rule does not stop the removal of a deleted Workspace that destroys nothing.
@@ -26,8 +28,11 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 
     let obstacle = Obstacle::transient(Stops::Work, Reason::Unreadable, error);
     match &observed.state_owner {
-        None if observed.is_input_forbidden => vec![obstacle.remedy(Remover::Administrator, GRANT_REMEDY)],
-        None => vec![obstacle],
+        None => vec![match observed.misconfiguration {
+            Some(Misconfiguration::ForbiddenInput) => obstacle.remedy(Remover::Administrator, GRANT_REMEDY),
+            Some(Misconfiguration::UnusableKeys) => obstacle.remedy(Remover::Editor, KEYS_REMEDY),
+            None => obstacle,
+        }],
         Some(owner) => vec![Obstacle {
             reason: Reason::AwaitingHandover,
             // The message has no advice of its own, so the condition must include the remedy.
