@@ -54,6 +54,35 @@ fn assert_no_failure(namespace: &Namespace, name: &str) -> Result<()> {
     Ok(())
 }
 
+/// Ends the reusable Jobs, which would stay for two minutes after a plan. Then runs a drift check of these Workspaces.
+fn check_together(namespace: &Namespace, names: &[&str]) -> Result<()> {
+    const PAST: &str = "2000-01-01T00:00:00Z";
+    namespace.kubectl(&[
+        "delete",
+        "secrets",
+        "--field-selector=type=ashlar.dev/reusable-job",
+    ])?;
+    wait_cleaned_up(namespace)?;
+
+    for name in names {
+        let path = format!(
+            "/apis/ashlar.dev/v1alpha1/namespaces/{}/workspaces/{name}/status",
+            namespace.name
+        );
+        namespace
+            .api()
+            .patch(&path, &json!({"status": {"nextRunAt": PAST}}))?;
+    }
+    for name in names {
+        namespace.wait(name, "the check has ended", |workspace| {
+            (workspace["status"]["nextRunAt"] != PAST).then_some(())
+        })?;
+        assert!(namespace.world.count("finish", "read", name)? > 0);
+        assert_no_failure(namespace, name)?;
+    }
+    Ok(())
+}
+
 // Guards: guarantee a-reused-job-fails-no-other-workspace
 #[test]
 fn plans_and_checks_share_a_job_that_ends_when_it_is_idle() -> Result<()> {
@@ -71,31 +100,22 @@ fn plans_and_checks_share_a_job_that_ends_when_it_is_idle() -> Result<()> {
     namespace.pending("other", "")?;
     wait_jobs(&namespace, REUSABLE, 2)?;
 
-    // After a plan, a Job would stay for two minutes.
-    namespace.kubectl(&[
-        "delete",
-        "secrets",
-        "--field-selector=type=ashlar.dev/reusable-job",
-    ])?;
-    const PAST: &str = "2000-01-01T00:00:00Z";
+    check_together(&namespace, &["a", "b"])?;
     for name in ["a", "b"] {
-        let path = format!(
-            "/apis/ashlar.dev/v1alpha1/namespaces/{}/workspaces/{name}/status",
-            namespace.name
-        );
-        namespace
-            .api()
-            .patch(&path, &json!({"status": {"nextRunAt": PAST}}))?;
-    }
-    for name in ["a", "b"] {
-        namespace.wait(name, "the check has ended", |workspace| {
-            (workspace["status"]["nextRunAt"] != PAST).then_some(())
-        })?;
-        assert!(namespace.world.count("finish", "read", name)? > 0);
-        assert_no_failure(&namespace, name)?;
         wait_jobs(&namespace, &format!("{name}-plan-"), 0)?;
     }
     wait_cleaned_up(&namespace)
+}
+
+#[test]
+fn the_check_of_a_namespaces_only_workspace_gets_an_ordinary_job() -> Result<()> {
+    let (namespace, _operator) = start("reuse-alone", "")?;
+    create_pot(&namespace, "a", json!({"approval": {"policy": "Auto"}}))?;
+    namespace.wait_reason("a", "Applied")?;
+
+    check_together(&namespace, &["a"])?;
+    wait_jobs(&namespace, "a-plan-", 1)?;
+    wait_jobs(&namespace, REUSABLE, 1)
 }
 
 #[test]

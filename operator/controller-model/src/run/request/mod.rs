@@ -77,6 +77,14 @@ impl RunRequest {
         matches!(self.action, RunAction::Plan(_) | RunAction::Replicate { .. }) && self.info.preview.is_none()
     }
 
+    /// Whether an interval has made the run due, so that no further run of its Workspace is likely to follow soon.
+    pub fn is_periodic(&self) -> bool {
+        matches!(
+            self.info.kind,
+            RunKind::Plan(_, Cause::Interval) | RunKind::Replicate
+        )
+    }
+
     /// The inputs of a run that uses the Workspace's credentials, if they are available.
     pub fn inputs(&self) -> Option<&RunInputs> {
         match &self.action {

@@ -6,6 +6,7 @@
 //!
 //! Only an open Job gets further runs. A closed Job still finishes its runs, so a group has several names.
 
+use ashlar_api::Workspace;
 use ashlar_controller_model::{
     kubernetes::field_manager::{patch_params, post_params},
     run::job::{self, Assignment, REUSABLE_LABEL, REUSABLE_SECRET_TYPE, key},
@@ -55,9 +56,21 @@ impl JobExecutor {
         }
 
         match unused_name {
-            Some(name) => self.create_reusable_job(launch, &name).await,
-            None => Ok(None),
+            Some(name) if self.may_get_further_runs(launch).await? => {
+                self.create_reusable_job(launch, &name).await
+            }
+            _ => Ok(None),
         }
+    }
+
+    /// A reusable Job costs more than an ordinary one, so a namespace's only Workspace gets none for a drift check.
+    async fn may_get_further_runs(&self, launch: &Launch<'_>) -> kube::Result<bool> {
+        if !launch.request.is_periodic() {
+            return Ok(true);
+        }
+        let workspaces = self.api::<Workspace>(launch.namespace());
+        let listed = workspaces.list_metadata(&ListParams::default().limit(2)).await?;
+        Ok(listed.items.len() > 1)
     }
 
     /// A hash of everything that the run's Pod would depend on.

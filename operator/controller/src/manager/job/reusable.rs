@@ -14,7 +14,7 @@ use std::{
 use anyhow::{Context as _, ensure};
 use ashlar_controller_model::run::{
     job::{self, Assignment, JobReport, JobStop, REUSABLE_LABEL, key},
-    request::{Cause, RunAction, RunKind, RunRequest},
+    request::{RunAction, RunRequest},
     result::RunError,
     run_state::RunState,
 };
@@ -204,9 +204,10 @@ impl ReusableJob {
             return mailbox.claim(&declined()).await.map(|()| None);
         }
 
-        let idle_period = match request.info.kind {
-            RunKind::Plan(_, Cause::Interval) | RunKind::Replicate => IDLE_AFTER_CHECK,
-            _ => IDLE_AFTER_PLAN,
+        let idle_period = if request.is_periodic() {
+            IDLE_AFTER_CHECK
+        } else {
+            IDLE_AFTER_PLAN
         };
         let (queue, max_wait) = self.queue_for(&request);
         let stopped = self
