@@ -79,7 +79,7 @@ fn an_approval_binds_each_provider_input_and_survives_rotations() -> Result<()> 
 }
 
 #[test]
-fn the_requester_of_a_taint_cannot_approve_the_replacement() -> Result<()> {
+fn the_requester_of_a_taint_cannot_approve_the_replacement_alone() -> Result<()> {
     let app = Unattended::start("requester", &pots("a"), json!({}))?;
     app.team.grant("admin", "approver")?;
     let require = json!({"excludeAuthor": true});
@@ -97,10 +97,11 @@ fn the_requester_of_a_taint_cannot_approve_the_replacement() -> Result<()> {
         forget,
     ])?;
     app.settled(|status| status["requesters"] == json!(["admin"]))?;
-    assert_fails(app.decide("admin", "approve"), "the approver is an author");
-    app.decide("bob", "approve")?;
+    // The spec's author is unknown, so the requester may give the extra approval, but not the one that the rule requires.
+    app.decide("admin", "approve")?;
+    app.settled(|status| status["obstacles"][0]["approvals"]["present"] == 1)?;
     assert_eq!(app.objects()?, "pot-a-1");
-    app.decide("carol", "approve")?;
+    app.decide("bob", "approve")?;
     let workspace = app.namespace().wait_reason(NAME, "Applied")?;
     assert_eq!(
         (app.objects()?, &workspace["status"]["requesters"]),
