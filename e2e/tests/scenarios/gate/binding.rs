@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 
 use crate::{
     kiln::NAME,
-    team::assert_fails,
     workspaces::unattended::{Unattended, pot, pots, ready},
 };
 
