@@ -187,10 +187,7 @@ async fn an_edited_file_or_a_request_cancels_a_queued_apply() {
 async fn a_periodic_plan_retains_the_result_and_does_not_receive_the_container() {
     let fixture = checking("Deny").await;
     end(&fixture, Matched).await;
-    fixture.api.patch(
-        WORKSPACE,
-        &json!({"status": {"nextRunAt": "2020-01-01T00:00:00Z"}}),
-    );
+    fixture.skip_wait();
     fixture.reconcile().await;
     let request = rmp_serde::to_vec_named(&*fixture.run().request).unwrap();
     assert!(!String::from_utf8_lossy(&request).contains("scanner"));
@@ -202,10 +199,7 @@ async fn a_periodic_plan_retains_the_result_and_does_not_receive_the_container()
 #[tokio::test]
 async fn a_pending_check_postpones_the_periodic_plan() {
     let fixture = checking("Deny").await;
-    fixture.api.patch(
-        WORKSPACE,
-        &json!({"status": {"nextRunAt": "2020-01-01T00:00:00Z"}}),
-    );
+    fixture.skip_wait();
     assert_contains(fixture.held().await, PENDING);
     assert!(end(&fixture, Passed).await);
 }
@@ -214,10 +208,7 @@ async fn a_pending_check_postpones_the_periodic_plan() {
 async fn a_queued_periodic_plan_gives_way_to_a_result() {
     let fixture = checking("Deny").await;
     end(&fixture, Inconclusive).await;
-    fixture.api.patch(
-        WORKSPACE,
-        &json!({"status": {"nextRunAt": "2020-01-01T00:00:00Z"}}),
-    );
+    fixture.skip_wait();
     fixture.reconcile().await;
     assert!(!fixture.run().cancelled);
     end(&fixture, Matched).await;
@@ -288,10 +279,7 @@ async fn the_remainder_of_an_interrupted_apply_is_checked_again() {
     let fixture = checking("Deny").await;
     assert!(end(&fixture, Passed).await && fixture.lock().await);
     fixture.interrupt_apply().await;
-    fixture.api.patch(
-        WORKSPACE,
-        &json!({"status": {"nextRunAt": "2020-01-01T00:00:00Z"}}),
-    );
+    fixture.skip_wait();
     fixture.reconcile().await;
     fixture.finish_plan(OTHER, Standing::Pending).await;
     assert_contains(fixture.held().await, PENDING);

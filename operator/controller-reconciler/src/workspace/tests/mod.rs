@@ -226,6 +226,15 @@ impl Fixture {
         self.api.patch(WORKSPACE, &json!({"status": status}));
     }
 
+    /// Makes the next plan due, unless it has started. A retry without a backoff starts at the next full second, which
+    /// can pass at any point of a test. Changing `nextRunAt` after that would outdate the run.
+    fn skip_wait(&self) {
+        if self.run_kind().is_none() {
+            let due = json!({"status": {"nextRunAt": "2020-01-01T00:00:00Z"}});
+            self.api.patch(WORKSPACE, &due);
+        }
+    }
+
     /// Removes `status.internal`, which earlier releases and older CRDs lack.
     fn drop_bookkeeping(&self) {
         self.api.patch(WORKSPACE, &json!({"status": {"internal": null}}));

@@ -172,10 +172,7 @@ async fn a_held_plan_is_refreshed_before_it_is_applied() {
         fixture.edit(json!({"approval": approval}));
         fixture.held().await;
         assert!(fixture.status().next_run_at.is_some());
-        fixture.api.patch(
-            WORKSPACE,
-            &json!({"status": {"nextRunAt": "2020-01-01T00:00:00Z"}}),
-        );
+        fixture.skip_wait();
         fixture.api.remove("planpolicies/p");
         fixture.reconcile().await;
         assert_eq!(

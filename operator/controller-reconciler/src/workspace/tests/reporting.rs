@@ -93,10 +93,7 @@ async fn a_users_lock_is_reported_and_a_replicas_is_left_to_that_replica() {
 #[tokio::test]
 async fn a_periodic_plan_writes_nothing_while_it_runs() {
     let fixture = Fixture::applied().await;
-    fixture.api.patch(
-        WORKSPACE,
-        &json!({"status": {"nextRunAt": "2000-01-01T00:00:00Z"}}),
-    );
+    fixture.skip_wait();
     let writes = fixture.api.writes();
     fixture.reconcile().await;
     assert_eq!(
