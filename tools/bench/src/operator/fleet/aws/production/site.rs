@@ -128,6 +128,14 @@ impl Site {
             .args(values.flat_map(|value| ["--set", value]));
         process::output(&mut helm)?;
 
+        // The policy that records authors fails with 503 until the API server has loaded the schema of the new CRD.
+        wait("the schema of Workspaces", Duration::from_millis(500), || {
+            let probe = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": "probe"}});
+            let path = "/apis/ashlar.dev/v1alpha1/namespaces/default/workspaces?dryRun=All";
+            let error = api.post(path, &probe).err();
+            Ok(error.is_none_or(|error| !error.to_string().contains("(503)")))
+        })?;
+
         Ok(Self {
             watch: Watch::start(api.clone()),
             api,
