@@ -157,10 +157,14 @@ pub(crate) fn run_check(namespace: &Namespace, name: &str) -> Result<String> {
     let past = "2000-01-01T00:00:00Z";
     let is_scheduled =
         |workspace: &Value| workspace["status"]["nextRunAt"].is_string() && !is_running(workspace);
+    // A check that belongs to a group can keep its next time.
+    let times = |workspace: &Value| {
+        ["nextRunAt", "lastFullRefreshAt"].map(|field| workspace["status"][field].clone())
+    };
     let before = namespace.wait(name, "a check is scheduled", |workspace| {
-        is_scheduled(workspace).then(|| workspace["status"]["nextRunAt"].clone())
+        is_scheduled(workspace).then(|| times(workspace))
     })?;
-    // The next time is derived from the end of the check, and has a resolution of one second.
+    // Both times have a resolution of one second.
     std::thread::sleep(Duration::from_secs(1));
     namespace
         .api()
@@ -168,7 +172,8 @@ pub(crate) fn run_check(namespace: &Namespace, name: &str) -> Result<String> {
 
     let status = namespace.wait(name, "the check has ended", |workspace| {
         let next = &workspace["status"]["nextRunAt"];
-        (is_scheduled(workspace) && *next != past && *next != before).then(|| workspace["status"].clone())
+        (is_scheduled(workspace) && *next != past && times(workspace) != before)
+            .then(|| workspace["status"].clone())
     })?;
     ensure!(status["lastFailure"].is_null(), "the check failed: {status:#}");
     Ok(status["plan"]["digest"]
