@@ -151,16 +151,15 @@ fn an_eviction_is_named_counted_and_backed_off() -> Result<()> {
     namespace.world.wait_blocked("plan_create", "a")?;
 
     let pod = namespace.kubectl(&["get", "pods", "--output=jsonpath={.items[0].metadata.name}"])?;
-    let condition = json!({"type": "DisruptionTarget", "status": "True", "reason": "TerminationByKubelet", "message": "Low on disk."});
+    // The kubelet sets no condition if a Pod exceeds its own storage limit.
+    let status = json!({"reason": "Evicted", "message": "Low on disk."});
     let path = format!("/api/v1/namespaces/{}/pods/{pod}/status", namespace.name);
-    namespace
-        .api()
-        .patch(&path, &json!({"status": {"conditions": [condition]}}))?;
+    namespace.api().patch(&path, &json!({"status": status}))?;
     namespace.signal_jobs(Signal::TERM);
 
     let failed = namespace.wait_reason("a", "Interrupted")?;
     assert!(
-        message(&failed, "Ready").contains("was evicted (TerminationByKubelet: Low on disk)"),
+        message(&failed, "Ready").contains("was evicted (Low on disk)"),
         "{failed:#}"
     );
     assert_eq!(failed["status"]["failures"], 1);

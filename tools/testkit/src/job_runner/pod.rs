@@ -179,7 +179,8 @@ impl<'a> Pod<'a> {
     fn finish(&self, result: Result<bool>) -> Result<()> {
         self.report(match result {
             _ if self.is_overdue() => json!({"phase": "Failed", "reason": "DeadlineExceeded"}),
-            Ok(true) => json!({"phase": "Succeeded"}),
+            // The kubelet drops the reason of an eviction if the containers succeed.
+            Ok(true) => json!({"phase": "Succeeded", "reason": null, "message": null}),
             Ok(false) => json!({"phase": "Failed"}),
             Err(error) => json!({"phase": "Failed", "message": format!("{error:#}")}),
         })?;

@@ -19,8 +19,8 @@ pub(super) mod settings;
 mod storage;
 mod worker;
 
-use anyhow::Context as _;
-use ashlar_controller_model::run::job::{REUSABLE_SECRET_TYPE, variable};
+use anyhow::{Context as _, bail};
+use ashlar_controller_model::run::job::{JobStop, REUSABLE_SECRET_TYPE, variable};
 use ashlar_controller_runs::run::queue::FairQueue;
 
 use self::{
@@ -29,7 +29,8 @@ use self::{
 };
 use super::{args::OperatorArgs, export::Exporter, process::shutdown_signal, settings::WorkRoot};
 
-/// Executes the runs that the operator has prepared for this Pod. The exit status does not depend on their results.
+/// Executes the runs that the operator has prepared for this Pod. The exit status does not depend on their results,
+/// but a Pod that is terminated during its only run fails.
 pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
     let shutdown = shutdown_signal().context("failed to install signal handlers")?;
     // Providers run as the same user. Without Landlock, they could otherwise read this process's token and memory.
@@ -55,11 +56,19 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
             .await;
         // The worker can send spans, so the exporter would wait for it.
         drop(worker);
-        result.map(drop)
+        result.and_then(fail_if_terminated)
     };
 
     if let Some(traces) = traces {
         traces.close().await;
     }
     result
+}
+
+/// If an evicted Pod's container exits with 0, the kubelet can report the Pod as `Succeeded`, without the eviction.
+fn fail_if_terminated(stopped: Option<JobStop>) -> anyhow::Result<()> {
+    if stopped == Some(JobStop::Terminated) {
+        bail!("the Pod was terminated during its run");
+    }
+    Ok(())
 }
