@@ -11,6 +11,10 @@ use super::count::Count;
 const FAILURE_PREFIXES: [&[&str]; 2] = [&["FAIL", "SIG", "TIMEOUT", "Diff in"], &["error"]];
 /// The most lines of one cause.
 const CAUSE_LINES: usize = 12;
+/// The line with which nextest introduces a failed test's error output.
+const STDERR_HEADING: &str = "stderr ───";
+/// How many lines from the start and from the end of a test's error the cause repeats.
+const EXCERPT_LINES: usize = 5;
 
 /// The result of a step.
 #[derive(Clone, Serialize, Deserialize)]
@@ -163,7 +167,27 @@ pub(super) fn cause(error: &str, output: &str) -> String {
     if lines.len() > CAUSE_LINES {
         lines.splice(CAUSE_LINES - 1.., ["..."]);
     }
+    lines.extend(first_test_error(output));
     lines.join("\n  ")
+}
+
+/// An excerpt of the first failed test's error, because a CI system may show only the end of the output. It includes the
+/// last lines, where a chain of errors has its root cause.
+fn first_test_error(output: &str) -> Vec<&str> {
+    let stderr = output.lines().skip_while(|line| line.trim() != STDERR_HEADING);
+    let indented = stderr
+        .skip(1)
+        .take_while(|line| line.is_empty() || line.starts_with("    "));
+    let error = indented
+        .map(str::trim)
+        .skip_while(|line| !line.starts_with("Error: ") && !line.contains(" panicked at "))
+        .take_while(|line| !line.eq_ignore_ascii_case("stack backtrace:") && !line.starts_with("FAIL ["));
+
+    let mut lines = Vec::from_iter(error.filter(|line| !line.is_empty()));
+    if lines.len() > 2 * EXCERPT_LINES {
+        lines.splice(EXCERPT_LINES..lines.len() - EXCERPT_LINES, ["..."]);
+    }
+    lines
 }
 
 #[cfg(test)]
@@ -224,6 +248,25 @@ mod tests {
         assert_eq!(
             cause("failed", "Compiling a\nerror[E1]: x\n"),
             "failed\n  error[E1]: x"
+        );
+    }
+
+    #[test]
+    fn the_cause_has_both_ends_of_a_long_error() {
+        let log = "    line\n".repeat(100);
+        let output = format!(
+            "  FAIL [2s] b\n  stderr ───\n    noise\n    Error: outer\n{log}\n    Caused by:\n        timed out\n\n    \
+             Stack backtrace:\n       0: main\n"
+        );
+
+        let lines = |count: usize| "\n  line".repeat(count);
+        assert_eq!(
+            cause("1 failed", &output),
+            format!(
+                "1 failed\n  FAIL [2s] b\n  Error: outer{}\n  ...{}\n  Caused by:\n  timed out",
+                lines(4),
+                lines(3)
+            )
         );
     }
 }
