@@ -12,11 +12,14 @@ pub enum Mark {
     Deprecated,
 }
 
+/// Accompanies [`Mark::Ephemeral`], unless the value is ephemeral only because of `terraform.applying`.
+const CONFIDENTIAL_BIT: u8 = 8;
+
 impl Mark {
     const fn bit(self) -> u8 {
         match self {
             Mark::Sensitive => 1,
-            Mark::Ephemeral => 2,
+            Mark::Ephemeral => 2 | CONFIDENTIAL_BIT,
             Mark::Deprecated => 4,
         }
     }
@@ -33,6 +36,8 @@ impl Marks {
     pub const SENSITIVE: Marks = Marks(Mark::Sensitive.bit());
     /// Only [`Mark::Ephemeral`].
     pub const EPHEMERAL: Marks = Marks(Mark::Ephemeral.bit());
+    /// [`Mark::Ephemeral`] for `terraform.applying`, which must not be stored, but is no secret.
+    pub const APPLYING: Marks = Marks(Mark::Ephemeral.bit() & !CONFIDENTIAL_BIT);
     /// Only [`Mark::Deprecated`].
     pub const DEPRECATED: Marks = Marks(Mark::Deprecated.bit());
 
@@ -44,6 +49,11 @@ impl Marks {
     /// Whether the set contains `mark`.
     pub fn contains(self, mark: Mark) -> bool {
         self.0 & mark.bit() != 0
+    }
+
+    /// Whether the value can be a secret: it is sensitive, or derives from an ephemeral variable or resource.
+    pub fn may_be_secret(self) -> bool {
+        self.0 & (Mark::Sensitive.bit() | CONFIDENTIAL_BIT) != 0
     }
 
     /// Returns the marks that are in either set.
@@ -62,5 +72,20 @@ impl Marks {
 impl From<Mark> for Marks {
     fn from(mark: Mark) -> Self {
         Marks(mark.bit())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_phase_is_ephemeral_but_becomes_secret_only_with_another_mark() {
+        assert!(Marks::APPLYING.contains(Mark::Ephemeral) && !Marks::APPLYING.may_be_secret());
+        assert!(Marks::APPLYING.without(Mark::Ephemeral).is_empty());
+
+        for other in [Marks::EPHEMERAL, Marks::SENSITIVE] {
+            assert!(Marks::APPLYING.union(other).may_be_secret());
+        }
     }
 }

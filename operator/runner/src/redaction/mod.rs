@@ -29,7 +29,7 @@ use ashlar_funcs::Budget;
 use ashlar_plan::{FinishedWalk, Hooks, RefreshReport, RefreshScope};
 use ashlar_provider::{Redactor, SecretListener};
 use ashlar_state::{State, sensitive_texts};
-use ashlar_value::{Data, Mark, Marks, Type, Value};
+use ashlar_value::{Data, Type, Value};
 use parking_lot::Mutex;
 
 pub use self::{
@@ -135,11 +135,11 @@ impl Hooks for RedactingHooks<'_> {
     fn arguments_evaluated(&self, arguments: &Value) {
         self.inner.arguments_evaluated(arguments);
         arguments.walk(&mut |_, value| {
-            if is_secret(value.marks()) {
+            if value.marks().may_be_secret() {
                 (self.secrets)(&Value::null(Type::Dynamic), value);
             }
             // Descend only where a part is secret but the whole is not.
-            !is_secret(value.marks()) && is_secret(value.marks_deep())
+            !value.marks().may_be_secret() && value.marks_deep().may_be_secret()
         });
     }
 }
@@ -358,10 +358,6 @@ fn replace_spans(text: &str, spans: Vec<Range<usize>>) -> String {
     redacted
 }
 
-fn is_secret(marks: Marks) -> bool {
-    marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral)
-}
-
 /// Which strings and numbers of a value are secrets.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Parts {
@@ -371,7 +367,7 @@ enum Parts {
 }
 
 fn collect_secrets(value: &Value, parts: Parts, secrets: &mut Vec<String>) {
-    let parts = if is_secret(value.marks()) {
+    let parts = if value.marks().may_be_secret() {
         Parts::All
     } else {
         parts
@@ -391,6 +387,8 @@ fn collect_secrets(value: &Value, parts: Parts, secrets: &mut Vec<String>) {
 
 #[cfg(test)]
 mod tests {
+    use ashlar_value::Marks;
+
     use super::*;
 
     #[test]

@@ -54,12 +54,9 @@ pub(in crate::run) fn of_run(
     inputs: &RunInputs,
     plan: &Plan,
 ) -> Vec<NamedSecret> {
-    let is_marked =
-        |part: &Value| part.marks().contains(Mark::Sensitive) || part.marks().contains(Mark::Ephemeral);
-
     let mut found: Vec<_> = arguments
         .values()
-        .flat_map(|value| parts(value, is_marked))
+        .flat_map(|value| parts(value, |part| part.marks().may_be_secret()))
         .collect();
     // `given_again` names the ephemeral variables.
     for name in &plan.given_again {

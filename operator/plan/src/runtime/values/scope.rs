@@ -91,7 +91,7 @@ impl Scope for InstanceScope<'_, '_> {
                 "workspace" => Some(Value::string(values.shared.workspace)),
                 "applying" => {
                     let applying = values.shared.final_values.is_some();
-                    Some(Value::bool(applying).with_marks(Marks::EPHEMERAL))
+                    Some(Value::bool(applying).with_marks(Marks::APPLYING))
                 }
                 _ => None,
             },
