@@ -11,8 +11,9 @@ resources:
 identity:
   # Each Workspace acts as a ServiceAccount of its namespace, and exchanges that account's token for cloud credentials.
   serviceAccounts: required
-  # `kubectl ashlar onboard` generates the account `terraform`. Previews can use `planner`; see docs/pull-requests.md.
-  allowedNames: [terraform, planner]
+  # `kubectl ashlar onboard` generates `terraform` for plans, and `terraform-apply` for approved applies. Previews can use
+  # `planner`; see docs/pull-requests.md.
+  allowedNames: [terraform, terraform-apply, planner]
 
 jobs:
   # Plans and applies run in the Workspace's namespace, and continue while the operator restarts.

@@ -46,6 +46,320 @@ spec:
           spec:
             description: "Desired configuration of the Workspace: the root module, its inputs, and how plans are approved."
             properties:
+              applyIdentity:
+                description: The CRD shows the description of this field's type instead of this comment.
+                properties:
+                  credentialFiles:
+                    description: >-
+                      Files for the apply's providers. They replace those of the same name in
+                      `spec.credentialFiles` and in provider configurations. The apply inherits the others,
+                      and all of its tokens are those of `serviceAccountName`.
+                    items:
+                      description: Each entry sets exactly one of `serviceAccountToken` and `valueFrom`.
+                      properties:
+                        env:
+                          description: >-
+                            Environment variable to set to the file's path, such as
+                            `AWS_WEB_IDENTITY_TOKEN_FILE`.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                          type: string
+                        name:
+                          description: >-
+                            Name of the file. In another file of the same list that comes from a ConfigMap,
+                            `@CREDENTIALS_DIR@/NAME` is replaced with its path. For a Workspace's own files,
+                            that is `credentials/NAMESPACE/WORKSPACE/NAME` below the work directory.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                          type: string
+                        serviceAccountToken:
+                          description: >-
+                            Short-lived token of `spec.serviceAccountName`. It is renewed during a run, and
+                            is not an input of the plan.
+                          properties:
+                            audience:
+                              description: >-
+                                Audience of the token, such as `sts.amazonaws.com`. Defaults to the Kubernetes
+                                API server.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            env:
+                              description: >-
+                                Environment variable to set to the token itself, for a provider that cannot
+                                read it from the file. An example is `TERRAFORM_VAULT_AUTH_JWT`. Each run gets a new
+                                token, but the variable is not renewed during a run.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                              type: string
+                            expirationSeconds:
+                              description: >-
+                                Requested lifetime in seconds, from 600 to 86400. Defaults to 3600. The token
+                                is renewed after half of it.
+                              format: int32
+                              maximum: 86400.0
+                              minimum: 600.0
+                              type: integer
+                          type: object
+                        valueFrom:
+                          description: >-
+                            Secret or ConfigMap key with the content. Set exactly one of `secretKeyRef` and
+                            `configMapKeyRef`.
+                          properties:
+                            configMapKeyRef:
+                              description: Key of a ConfigMap in the same namespace.
+                              properties:
+                                key:
+                                  description: Key to read. Its value must be UTF-8 text.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                name:
+                                  description: Name of the Secret or ConfigMap.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the object or key does not exist. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                              required:
+                              - key
+                              - name
+                              type: object
+                              x-kubernetes-validations:
+                              - fieldPath: .name
+                                message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                                optionalOldSelf: true
+                                rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                            outputRef:
+                              description: >-
+                                Output of another Workspace, with its type and sensitivity. Allowed only in
+                                `spec.variables`.
+                              properties:
+                                name:
+                                  description: Name of the Workspace, which becomes a dependency.
+                                  maxLength: 253
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  type: string
+                                namespace:
+                                  description: >-
+                                    Namespace of the dependency, if it is not your own. Its
+                                    `spec.outputs.shareWith` must list your namespace.
+                                  maxLength: 63
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the output does not exist or is null. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                                output:
+                                  description: Name of the root module's output.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              - output
+                              type: object
+                            secretKeyRef:
+                              description: Key of a Secret in the same namespace.
+                              properties:
+                                key:
+                                  description: Key to read. Its value must be UTF-8 text.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                name:
+                                  description: Name of the Secret or ConfigMap.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the object or key does not exist. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                              required:
+                              - key
+                              - name
+                              type: object
+                              x-kubernetes-validations:
+                              - fieldPath: .name
+                                message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                                optionalOldSelf: true
+                                rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                          type: object
+                          x-kubernetes-validations:
+                          - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                            rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set exactly one of serviceAccountToken and valueFrom
+                        rule: "(has(self.serviceAccountToken) ? 1 : 0) + (has(self.valueFrom) ? 1 : 0) == 1"
+                      - message: >-
+                          valueFrom.outputRef is allowed only in spec.variables; here, refer to the other
+                          Workspace's outputs Secret
+                        rule: "!has(self.valueFrom) || !has(self.valueFrom.outputRef)"
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  env:
+                    description: >-
+                      Environment variables for the apply's providers. They replace those of the same
+                      name in `spec.env` and in provider configurations. The apply inherits the
+                      others. Names cannot start with `TF_VAR_`.
+                    items:
+                      description: Each entry sets exactly one of `value` and `valueFrom`.
+                      properties:
+                        name:
+                          description: Name of the environment variable.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                          type: string
+                        value:
+                          description: >-
+                            Literal value. Use a Secret for credentials, so that they are always redacted
+                            from messages.
+                          maxLength: 32768
+                          type: string
+                        valueFrom:
+                          description: >-
+                            Secret or ConfigMap key that contains the value. Set exactly one of
+                            `secretKeyRef` and `configMapKeyRef`.
+                          properties:
+                            configMapKeyRef:
+                              description: Key of a ConfigMap in the same namespace.
+                              properties:
+                                key:
+                                  description: Key to read. Its value must be UTF-8 text.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                name:
+                                  description: Name of the Secret or ConfigMap.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the object or key does not exist. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                              required:
+                              - key
+                              - name
+                              type: object
+                              x-kubernetes-validations:
+                              - fieldPath: .name
+                                message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                                optionalOldSelf: true
+                                rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                            outputRef:
+                              description: >-
+                                Output of another Workspace, with its type and sensitivity. Allowed only in
+                                `spec.variables`.
+                              properties:
+                                name:
+                                  description: Name of the Workspace, which becomes a dependency.
+                                  maxLength: 253
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  type: string
+                                namespace:
+                                  description: >-
+                                    Namespace of the dependency, if it is not your own. Its
+                                    `spec.outputs.shareWith` must list your namespace.
+                                  maxLength: 63
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the output does not exist or is null. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                                output:
+                                  description: Name of the root module's output.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              - output
+                              type: object
+                            secretKeyRef:
+                              description: Key of a Secret in the same namespace.
+                              properties:
+                                key:
+                                  description: Key to read. Its value must be UTF-8 text.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                name:
+                                  description: Name of the Secret or ConfigMap.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the object or key does not exist. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                              required:
+                              - key
+                              - name
+                              type: object
+                              x-kubernetes-validations:
+                              - fieldPath: .name
+                                message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                                optionalOldSelf: true
+                                rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                          type: object
+                          x-kubernetes-validations:
+                          - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                            rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set exactly one of value and valueFrom
+                        rule: "(has(self.value) ? 1 : 0) + (has(self.valueFrom) ? 1 : 0) == 1"
+                      - message: >-
+                          valueFrom.outputRef is allowed only in spec.variables; here, refer to the other
+                          Workspace's outputs Secret
+                        rule: "!has(self.valueFrom) || !has(self.valueFrom.outputRef)"
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  serviceAccountName:
+                    description: "ServiceAccount in the Workspace's namespace as which the apply's Pod runs. It reads the objects that `env` and `credentialFiles` refer to. It needs the annotation `ashlar.dev/allow-applies: \"true\"`, and must not have `ashlar.dev/allow-workspaces`."
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                    x-kubernetes-validations:
+                    - message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                      optionalOldSelf: true
+                      rule: >-
+                        (oldSelf.hasValue() && oldSelf.value() == self) ||
+                        self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                required:
+                - serviceAccountName
+                type: object
               applyWindows:
                 description: >-
                   Recurring periods in which applies may or may not start. If empty, they can
@@ -928,6 +1242,20 @@ spec:
                       type: string
                     description: Labels of the Secret and the ConfigMap.
                     type: object
+                  namespace:
+                    description: >-
+                      Namespace of the Secret and the ConfigMap, if it is not the Workspace's. They
+                      must then exist, and `spec.serviceAccountName` must be permitted to get and update
+                      them. They remain when the Workspace is deleted.
+                    maxLength: 63
+                    minLength: 1
+                    type: string
+                    x-kubernetes-validations:
+                    - message: "must be a namespace name: lowercase letters, digits and '-', starting and ending with a letter or digit"
+                      optionalOldSelf: true
+                      rule: >-
+                        (oldSelf.hasValue() && oldSelf.value() == self) ||
+                        self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                   secretRef:
                     description: >-
                       Secret that the operator creates, with one key per output, including sensitive
@@ -2026,6 +2354,10 @@ spec:
             - source
             type: object
             x-kubernetes-validations:
+            - message: >-
+                applyIdentity needs serviceAccountName for plans, and the two ServiceAccounts
+                must differ
+              rule: "!has(self.applyIdentity) || (has(self.serviceAccountName) && self.serviceAccountName != self.applyIdentity.serviceAccountName)"
             - message: >-
                 state.secretSuffix is immutable because it selects the state Secret; create a
                 new Workspace to change it

@@ -88,7 +88,7 @@ pub use plan::commit::Commit;
 pub use plan::comparison::{DifferenceKind, PlanDifference, compare_plans};
 pub use plan::diff::{PlanDiff, PlanDiffError};
 pub use plan::object::{HistoryLimits, Plan, PlanRef, PlanSpec};
-pub use plan::review::{InputChange, PlanReview, PlannedProvisioner};
+pub use plan::review::{ApplyCode, ApplyReview, InputChange, PlanReview, PlannedProvisioner};
 pub use pull_request::{
     HostReview, MergeOutcome, MergePhase, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PreviewPhase, PreviewPlan,
     PreviewResult, PublishedReport, PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus,
@@ -99,6 +99,7 @@ pub use run::{
     ApprovalMethod, Run, RunApproval, RunCheck, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunStep,
     RunType, SourceExcerpt,
 };
+pub use settings::apply_identity::ApplyIdentity;
 pub use settings::backend::{
     BackendSettings, BackendStatus, BackendType, HCP_CUTOVER_ADVICE, ReplicaPhase, ReplicaSettings,
     ReplicaStatus, ReplicaType,
@@ -141,6 +142,8 @@ pub const AUTHOR: &str = "ashlar.dev/author";
 pub const AUTHOR_TYPE: &str = "ashlar.dev/author-type";
 /// Must be `"true"` on a ServiceAccount before a Workspace can use it.
 pub const ALLOW_WORKSPACES: &str = "ashlar.dev/allow-workspaces";
+/// Must be `"true"` on a ServiceAccount before `spec.applyIdentity` can name it. No other field can then name it.
+pub const ALLOW_APPLIES: &str = "ashlar.dev/allow-applies";
 /// The label of Plans, Runs, PlanApprovals and Operations that holds the UID of their Workspace.
 pub const WORKSPACE_LABEL: &str = "ashlar.dev/workspace-uid";
 /// The label of a preview's Plans and Runs that holds the UID of their PullRequest.

@@ -227,6 +227,8 @@ reasons! {
     FollowsMissingObject,
     /// Changes are held because they would write a generated ephemeral value to only some of the resources that use it.
     GeneratedValueSplit,
+    /// The apply identity reads other provider settings or objects than the identity of the plan.
+    ApplyIdentityMismatch,
 }
 
 impl Reason {

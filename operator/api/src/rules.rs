@@ -322,6 +322,14 @@ pub(crate) fn previews_replace_the_account() -> Rule {
     )
 }
 
+pub(crate) fn apply_identity_has_its_own_account() -> Rule {
+    rule(
+        "!has(self.applyIdentity) || \
+         (has(self.serviceAccountName) && self.serviceAccountName != self.applyIdentity.serviceAccountName)",
+        "applyIdentity needs serviceAccountName for plans, and the two ServiceAccounts must differ",
+    )
+}
+
 pub(crate) fn reviews_need_previews() -> Rule {
     rule(
         "!has(self.approval) || !has(self.approval.pullRequestReviews) || has(self.pullRequests)",

@@ -17,6 +17,7 @@ use crate::{
     plan::object::HistoryLimits,
     rules,
     settings::{
+        apply_identity::ApplyIdentity,
         backend::{BackendSettings, ReplicaSettings},
         credentials::CredentialFile,
         dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey},
@@ -70,6 +71,7 @@ use crate::{
 )]
 #[serde(rename_all = "camelCase")]
 #[x_kube(
+    validation = rules::apply_identity_has_its_own_account(),
     validation = rules::immutable_secret_suffix(),
     validation = rules::minimal_refresh_needs_checks(),
     validation = rules::previews_need_a_branch(),
@@ -137,6 +139,9 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub credential_files: Vec<CredentialFile>,
+    /// The CRD shows the description of this field's type instead of this comment.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub apply_identity: Option<ApplyIdentity>,
     /// Provider settings for this Workspace.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub providers: Option<ProviderSettings>,
@@ -406,6 +411,12 @@ pub struct Outputs {
     /// ConfigMap that the operator creates in the same way, with only the outputs that are not sensitive.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub config_map_ref: Option<ConfigMapRef>,
+    /// Namespace of the Secret and the ConfigMap, if it is not the Workspace's. They must then exist, and
+    /// `spec.serviceAccountName` must be permitted to get and update them. They remain when the Workspace is deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 63))]
+    #[x_kube(validation = rules::namespace_name())]
+    pub namespace: Option<String>,
     /// Outputs to write to the Secret and the ConfigMap, and their keys. If empty, all are written.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 200))]
@@ -430,6 +441,13 @@ pub struct Outputs {
     )]
     #[x_kube(merge_strategy = ListMerge::Set)]
     pub share_with: Vec<String>,
+}
+
+impl Outputs {
+    /// The namespace of the Secret and the ConfigMap, for a Workspace in the namespace `own`.
+    pub fn namespace_or<'a>(&'a self, own: &'a str) -> &'a str {
+        self.namespace.as_deref().unwrap_or(own)
+    }
 }
 
 /// Settings for the Terraform state.

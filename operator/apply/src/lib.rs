@@ -87,4 +87,4 @@ pub use check_results::check_results;
 pub use compat::*;
 pub use model::{ApplyResult, Counts, GracePeriods, Inputs, Persistence, Preflight};
 pub use scheduler::{apply, apply_with_hooks, apply_with_preflight};
-pub use second_read::{Reading, find_missing_objects, read_again};
+pub use second_read::{Reading, RepeatedBlocks, find_missing_objects, read_again, repeated_blocks};

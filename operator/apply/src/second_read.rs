@@ -9,10 +9,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
+use ashlar_addr::{ConfigResource, Mode, ProviderConfig, ResourceInstance};
+use ashlar_config::Tree;
 use ashlar_diag::Diags;
 use ashlar_plan::{
-    Engine, MissingObject, Plan, graph::Node, instance::locate::object_exists, missing_objects,
+    Engine, MissingObject, Plan, Schemas, graph::Node, instance::locate::object_exists, missing_objects,
 };
 use ashlar_state::State;
 use ashlar_value::Value;
@@ -20,6 +21,7 @@ use futures::{StreamExt, stream};
 use parking_lot::Mutex;
 
 use crate::{
+    Preflight,
     preflight::configured_providers,
     renewal::{ProviderInputs, Renewal, walk},
     steps::with_records,
@@ -34,6 +36,44 @@ pub struct Reading {
     pub providers: BTreeMap<ProviderConfig, Value>,
 }
 
+/// The result of [`repeated_blocks`].
+#[derive(Default)]
+#[non_exhaustive]
+pub struct RepeatedBlocks {
+    /// The providers that may be configured.
+    pub providers: BTreeSet<ProviderConfig>,
+    /// The data sources that the plan has read, and that may be read again.
+    pub data_sources: BTreeSet<ConfigResource>,
+}
+
+/// The blocks that [`find_missing_objects`] and an apply with a [`Preflight`] evaluate again for the providers of `plan`.
+/// This follows every dependency, including `depends_on` and the unused parts of a value.
+pub fn repeated_blocks(tree: &Tree, schemas: &Schemas, plan: &Plan) -> RepeatedBlocks {
+    let missing = missing_objects(plan, tree);
+    let mut roots = configured_providers(plan);
+    roots.extend(
+        missing
+            .iter()
+            .map(|missing| Node::Provider(missing.provider.without_key())),
+    );
+    let state = with_records(plan.prior_state.clone(), &missing);
+    let inputs = ProviderInputs::with_state(tree, schemas, plan, &state, roots);
+
+    let mut blocks = RepeatedBlocks::default();
+    for node in inputs.graph.nodes() {
+        match node {
+            Node::Provider(config) => {
+                blocks.providers.insert(config.clone());
+            }
+            Node::Resource(resource) if resource.resource.mode == Mode::Data && inputs.is_renewed(node) => {
+                blocks.data_sources.insert(resource.clone());
+            }
+            _ => {}
+        }
+    }
+    blocks
+}
+
 /// Evaluates the provider configurations of `plan` as its apply would, and also reads the data sources in `also`.
 ///
 /// `engine` must be new, and is closed afterwards.
@@ -43,7 +83,7 @@ pub async fn read_again(engine: &Engine<'_>, plan: &Plan, also: &[ConfigResource
     let inputs = ProviderInputs::new(engine.tree, engine.schemas, plan, roots);
     let renewal = Renewal::new(engine, plan, &inputs);
 
-    let providers = run_and_close(engine, evaluate_providers(&renewal, &BTreeSet::new())).await?;
+    let providers = run_and_close(engine, evaluate_providers(&renewal, &BTreeSet::new(), None)).await?;
     Ok(Reading {
         state: renewal.into_state(),
         providers,
@@ -53,8 +93,13 @@ pub async fn read_again(engine: &Engine<'_>, plan: &Plan, also: &[ConfigResource
 /// Reads the [missing objects](missing_objects) of `plan` again, and returns the instances of those that exist now. An
 /// object is skipped if the arguments of its provider are not known before the apply.
 ///
-/// `engine` must be new, and is closed afterwards.
-pub async fn find_missing_objects(engine: &Engine<'_>, plan: &Plan) -> Result<Vec<ResourceInstance>, Diags> {
+/// `preflight` can reject the arguments of each provider before it is configured. Its `begin` is not called. `engine` must
+/// be new, and is closed afterwards.
+pub async fn find_missing_objects(
+    engine: &Engine<'_>,
+    plan: &Plan,
+    preflight: Option<&dyn Preflight>,
+) -> Result<Vec<ResourceInstance>, Diags> {
     let missing = missing_objects(plan, engine.tree);
     let providers: BTreeSet<_> = missing
         .iter()
@@ -67,7 +112,7 @@ pub async fn find_missing_objects(engine: &Engine<'_>, plan: &Plan) -> Result<Ve
     let renewal = Renewal::new(engine, plan, &inputs);
 
     let work = async {
-        evaluate_providers(&renewal, &providers).await?;
+        evaluate_providers(&renewal, &providers, preflight).await?;
 
         let reads: Vec<_> = missing.iter().map(|missing| exists(engine, missing)).collect();
         let results: Vec<_> = stream::iter(reads).buffered(engine.max_started()).collect().await;
@@ -96,6 +141,7 @@ async fn exists(engine: &Engine<'_>, missing: &MissingObject) -> Result<bool, Di
 async fn evaluate_providers(
     renewal: &Renewal<'_, '_>,
     wanted: &BTreeSet<ProviderConfig>,
+    preflight: Option<&dyn Preflight>,
 ) -> Result<BTreeMap<ProviderConfig, Value>, Diags> {
     let Renewal { engine, inputs, .. } = renewal;
     let providers = Mutex::new(BTreeMap::new());
@@ -105,6 +151,11 @@ async fn evaluate_providers(
             return renewal.evaluate(&node).await;
         };
         let arguments = renewal.arguments(config).await?;
+        if let Some(preflight) = preflight {
+            for (instance, arguments) in &arguments {
+                preflight.select_arguments(instance, None, arguments.clone())?;
+            }
+        }
         let is_known = arguments.values().all(Value::is_wholly_known);
         providers.lock().extend(arguments);
 

@@ -16,6 +16,7 @@ pub struct Extensions<'a> {
     pub(crate) is_hypothetical: bool,
     pub(crate) purpose: Option<&'a Purpose>,
     pub(crate) version_check: VersionCheck,
+    pub(crate) is_applying: bool,
 }
 
 impl Default for Extensions<'_> {
@@ -28,6 +29,7 @@ impl Default for Extensions<'_> {
             is_hypothetical: false,
             purpose: None,
             version_check: VersionCheck::Enforce,
+            is_applying: false,
         }
     }
 }
@@ -70,6 +72,12 @@ impl<'a> Extensions<'a> {
             is_hypothetical,
             ..self
         }
+    }
+
+    /// Sets `terraform.applying` for [`read_again`](crate::read_again) and
+    /// [`find_missing_objects`](crate::find_missing_objects). It is false by default. A plan or an apply ignores it.
+    pub fn with_applying(self, is_applying: bool) -> Self {
+        Self { is_applying, ..self }
     }
 
     /// Sets the purpose of a plan. An apply ignores it.

@@ -56,7 +56,9 @@ mod remote_state;
 mod settings;
 mod stop;
 
-pub use ashlar_apply::{Counts, GracePeriods, Persistence, Preflight, Reading};
+pub use ashlar_apply::{
+    Counts, GracePeriods, Persistence, Preflight, Reading, RepeatedBlocks, repeated_blocks,
+};
 pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
 pub use ashlar_sources::{BackendClient, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use commands::{

@@ -256,6 +256,7 @@ const fn classify(reason: Reason) -> Option<ReasonClass> {
         Reason::ReplicaLocked => failed(22, UntilUnlocked, Step),
         Reason::AwaitingHandover => failed(23, Transient, Reading),
         Reason::UpdateUnconfirmed => failed(24, Lasting, Readiness),
+        Reason::ApplyIdentityMismatch => failed(25, Lasting, Step),
 
         // Conditions other than `Ready`.
         Reason::ProgressingWithRetry

@@ -37,6 +37,54 @@ pub struct PlanReview {
     pub provisioners: Vec<PlannedProvisioner>,
     /// The addresses of the actions that the apply invokes.
     pub actions: Vec<String>,
+    /// Set if the apply uses `spec.applyIdentity`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub apply_identity: Option<ApplyReview>,
+}
+
+/// The identity of an apply, and what receives its credentials besides the planned changes and the provisioners.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct ApplyReview {
+    /// The ServiceAccount as which the apply runs.
+    pub service_account: String,
+    /// The settings of `spec.applyIdentity`, as `field = value`.
+    pub settings: Vec<String>,
+    /// The settings that the apply shares with the plan, as `field = value`.
+    pub inherited_settings: Vec<String>,
+    /// The paths in the working directory that the plan has written or removed.
+    pub planned_files: Vec<String>,
+    /// The provider configurations, ephemeral resources, data sources and actions that the apply evaluates.
+    pub code: Vec<ApplyCode>,
+}
+
+/// A block of the configuration that is evaluated during the apply.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct ApplyCode {
+    /// What the apply does with which block, without a full stop.
+    pub summary: String,
+    /// The file and line of the block.
+    pub location: String,
+    /// The source text of each argument, as `name = expression`, and then the definitions of the values that they use.
+    pub arguments: Vec<String>,
+}
+
+impl ApplyReview {
+    /// The settings and the files that are not empty, each with a heading.
+    pub fn lists(&self) -> impl Iterator<Item = (&'static str, &[String])> {
+        let lists = [
+            ("The apply has these settings of its own", &self.settings[..]),
+            ("The apply inherits these settings", &self.inherited_settings),
+            (
+                "The apply receives these files from the plan",
+                &self.planned_files,
+            ),
+        ];
+        lists.into_iter().filter(|(_, lines)| !lines.is_empty())
+    }
 }
 
 /// A variable or provider setting that differs from the last apply.
@@ -111,6 +159,9 @@ impl Display for PlanReview {
         for delay in &self.delays {
             write_line(f, &format!("Delay: {delay}"))?;
         }
+        if let Some(identity) = &self.apply_identity {
+            write_identity(f, identity)?;
+        }
         for provisioner in &self.provisioners {
             write_provisioner(f, provisioner)?;
         }
@@ -165,6 +216,26 @@ impl PlanReview {
     }
 }
 
+fn write_identity(f: &mut Formatter<'_>, identity: &ApplyReview) -> fmt::Result {
+    let account = &identity.service_account;
+    write_line(f, &format!("The apply runs as ServiceAccount {account}."))?;
+    for (heading, lines) in identity.lists() {
+        write_line(f, &format!("{heading}:"))?;
+        for line in lines {
+            write_line(f, &format!("  {line}"))?;
+        }
+    }
+
+    for code in &identity.code {
+        match &*code.location {
+            "" => write_line(f, &format!("{}.", code.summary))?,
+            location => write_line(f, &format!("{} ({location}):", code.summary))?,
+        }
+        write_source(f, &code.arguments)?;
+    }
+    Ok(())
+}
+
 fn write_provisioner(f: &mut Formatter<'_>, provisioner: &PlannedProvisioner) -> fmt::Result {
     let PlannedProvisioner { ty, location, .. } = provisioner;
     let when = if provisioner.on_destroy {
@@ -177,7 +248,11 @@ fn write_provisioner(f: &mut Formatter<'_>, provisioner: &PlannedProvisioner) ->
     for address in &provisioner.addresses {
         write_line(f, &format!("  {address}"))?;
     }
-    for text in provisioner.arguments.iter().flat_map(|argument| argument.lines()) {
+    write_source(f, &provisioner.arguments)
+}
+
+fn write_source(f: &mut Formatter<'_>, arguments: &[String]) -> fmt::Result {
+    for text in arguments.iter().flat_map(|argument| argument.lines()) {
         write_line(f, &format!("  | {text}"))?;
     }
     Ok(())

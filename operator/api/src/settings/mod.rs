@@ -8,12 +8,14 @@
 //! | `variable` | Input variables, and the environment of providers |
 //! | `dependency` | References to other Workspaces and their outputs |
 //! | `credentials` | Credentials that providers receive as files |
+//! | `apply_identity` | Credentials that only approved applies receive |
 //! | `provider_config` | Credentials that several Workspaces share |
 //! | `execution` | Whether runs execute in the operator or in Jobs |
 //! | `drift` | Drift detection |
 //! | `state` | The state's encryption and history, and the continuation of an interrupted apply |
 //! | `backend` | States outside the cluster |
 
+pub(crate) mod apply_identity;
 pub(crate) mod backend;
 pub(crate) mod credentials;
 pub(crate) mod dependency;

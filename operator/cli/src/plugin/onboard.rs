@@ -1,7 +1,9 @@
-//! `kubectl ashlar onboard`: prints the ServiceAccount, Roles and RoleBindings of a team's namespace.
+//! `kubectl ashlar onboard`: prints the ServiceAccounts, Roles and RoleBindings of a team's namespace.
 
-use anyhow::ensure;
-use ashlar_api::ALLOW_WORKSPACES;
+use std::collections::BTreeSet;
+
+use anyhow::{bail, ensure};
+use ashlar_api::{ALLOW_APPLIES, ALLOW_WORKSPACES};
 use serde_json::{Value as Json, json};
 
 use super::{
@@ -39,12 +41,19 @@ pub(super) struct Args {
     /// Secret that the ServiceAccount may read. Repeat for several.
     #[arg(long, value_name = "NAME", value_parser = names::parse)]
     secret: Vec<String>,
-    /// Print an empty Secret for a Workspace's outputs. Repeat for several.
-    #[arg(long, value_name = "WORKSPACE:SECRET", value_parser = OutputSecret::parse)]
-    output_secret: Vec<OutputSecret>,
-    /// Outputs ConfigMap. Also permits creating any ConfigMap. Repeat for several.
+    /// Also print a ServiceAccount with this name for `spec.applyIdentity`.
     #[arg(long, value_name = "NAME", value_parser = names::parse)]
-    output_configmap: Vec<String>,
+    apply_account: Option<String>,
+    /// Secret that only the apply account may read. Repeat for several.
+    #[arg(long, value_name = "NAME", value_parser = names::parse, requires = "apply_account")]
+    apply_secret: Vec<String>,
+    /// Print an empty Secret for a Workspace's outputs, optionally in another namespace. Repeat for several.
+    #[arg(long, value_name = "WORKSPACE:[NAMESPACE/]SECRET", value_parser = OutputObject::parse)]
+    output_secret: Vec<OutputObject>,
+    /// Outputs ConfigMap. `NAME` also permits creating any ConfigMap. `WORKSPACE:[NAMESPACE/]NAME` prints an empty one
+    /// instead. Repeat for several.
+    #[arg(long, value_name = "NAME", value_parser = OutputConfigMap::parse)]
+    output_configmap: Vec<OutputConfigMap>,
     /// Subject that may edit Workspaces: `group:NAME`, `user:NAME` or `serviceaccount:NAMESPACE:NAME`. Repeat for several.
     #[arg(long, value_name = "SUBJECT", value_parser = parse_subject)]
     editor: Vec<Json>,
@@ -65,19 +74,61 @@ pub(super) struct Args {
     role_prefix: String,
 }
 
+/// A Secret or ConfigMap that is printed empty, and that a Workspace then fills with its outputs.
 #[derive(Clone)]
-struct OutputSecret {
+struct OutputObject {
     workspace: String,
+    namespace: Option<String>,
     name: String,
 }
 
-impl OutputSecret {
+impl OutputObject {
     fn parse(text: &str) -> Result<Self, &'static str> {
-        let (workspace, name) = text.split_once(':').ok_or("expected WORKSPACE:SECRET")?;
+        let (workspace, object) = text
+            .split_once(':')
+            .ok_or("expected WORKSPACE:NAME or WORKSPACE:NAMESPACE/NAME")?;
+        let (namespace, name) = match object.split_once('/') {
+            Some((namespace, name)) => (Some(names::parse(namespace)?), name),
+            None => (None, object),
+        };
         Ok(Self {
             workspace: names::parse(workspace)?,
+            namespace,
             name: names::parse(name)?,
         })
+    }
+}
+
+#[derive(Clone)]
+enum OutputConfigMap {
+    /// The Workspace creates the ConfigMap with this name.
+    Created(String),
+    Printed(OutputObject),
+}
+
+impl OutputConfigMap {
+    fn parse(text: &str) -> Result<Self, &'static str> {
+        if text.contains([':', '/']) {
+            OutputObject::parse(text).map(Self::Printed)
+        } else {
+            names::parse(text).map(Self::Created)
+        }
+    }
+}
+
+impl Args {
+    /// The kind and the namespace of each output object that is printed.
+    fn outputs(&self) -> impl Iterator<Item = (&'static str, &str, &OutputObject)> {
+        let config_maps = self.output_configmap.iter().filter_map(|map| match map {
+            OutputConfigMap::Printed(object) => Some(("ConfigMap", object)),
+            OutputConfigMap::Created(_) => None,
+        });
+        let all = self
+            .output_secret
+            .iter()
+            .map(|object| ("Secret", object))
+            .chain(config_maps);
+        all.map(|(kind, object)| (kind, object.namespace.as_deref().unwrap_or(&self.team), object))
     }
 }
 
@@ -103,6 +154,23 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
         args.team
     );
 
+    ensure!(
+        args.apply_account.as_ref() != Some(&args.service_account),
+        "--apply-account must differ from --service-account, which plans use before anyone approves."
+    );
+    let is_ordinary = |name: &&String| {
+        let mut outputs = args.outputs();
+        args.secret.contains(name)
+            || outputs.any(|(kind, namespace, object)| {
+                (kind, namespace, &object.name) == ("Secret", &args.team, name)
+            })
+    };
+    if let Some(name) = args.apply_secret.iter().find(is_ordinary) {
+        bail!(
+            "Plans could read the Secret {name:?}, because --secret or --output-secret names it too. Remove one of the options."
+        );
+    }
+
     printer.result(&objects(args).iter().map(render).collect::<String>());
     print_advice(args, printer);
     Ok(())
@@ -121,6 +189,15 @@ fn print_advice(args: &Args, printer: &Printer) {
     ));
 
     let note = |text: &str| printer.note(&format!("  - {text}"));
+    note(
+        "These objects replace those of an earlier run. To add an option, repeat the command with all earlier options.",
+    );
+    if let Some(account) = &args.apply_account {
+        note(&format!(
+            "For spec.applyIdentity, identity.serviceAccounts must be required, and identity.allowedNames, if set, must \
+             also list {account}. Let nobody but administrators create Pods or read Secrets in this namespace."
+        ));
+    }
     if args.secret.is_empty() {
         note(
             "The account can read no credentials. Pass --secret for each Secret that a Workspace refers to.",
@@ -151,39 +228,22 @@ fn print_advice(args: &Args, printer: &Printer) {
 
 fn objects(args: &Args) -> Vec<Json> {
     let namespace = &args.team;
-    let account = &args.service_account;
-    let version = format!("{RBAC}/v1");
-    let metadata = |name: &str| json!({"name": name, "namespace": namespace});
-    let binding = |name: &str, kind: &str, role: &str, subjects: &[Json]| {
-        json!({
-            "apiVersion": version, "kind": "RoleBinding", "metadata": metadata(name),
-            "roleRef": {"apiGroup": RBAC, "kind": kind, "name": role}, "subjects": subjects,
-        })
-    };
 
     let mut objects = Vec::new();
     if args.create_namespace {
         objects.push(json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}));
     }
 
-    let role = format!("ashlar-account-{account}");
-    let subject = json!({"kind": "ServiceAccount", "namespace": namespace, "name": account});
-    objects.extend([
-        json!({
-            "apiVersion": "v1", "kind": "ServiceAccount",
-            "metadata": {"name": account, "namespace": namespace, "annotations": {ALLOW_WORKSPACES: "true"}},
-        }),
-        json!({"apiVersion": version, "kind": "Role", "metadata": metadata(&role), "rules": rules(args)}),
-        binding(&role, "Role", &role, &[subject]),
-    ]);
-
-    // Without `data`, applying the Secret again does not remove the outputs.
-    objects.extend(args.output_secret.iter().map(|secret| {
-        json!({
-            "apiVersion": "v1", "kind": "Secret",
-            "metadata": {"name": secret.name, "namespace": namespace, "annotations": {OUTPUTS_OF: secret.workspace}},
-        })
-    }));
+    objects.extend(account(
+        namespace,
+        &args.service_account,
+        ALLOW_WORKSPACES,
+        &rules(args),
+    ));
+    if let Some(name) = &args.apply_account {
+        objects.extend(account(namespace, name, ALLOW_APPLIES, &apply_rules(args)));
+    }
+    objects.extend(output_objects(args));
 
     let mut team = Vec::new();
     for (role, subjects) in [
@@ -195,7 +255,7 @@ fn objects(args: &Args) -> Vec<Json> {
     ] {
         if !subjects.is_empty() {
             let role = format!("{}-{role}", args.role_prefix);
-            objects.push(binding(&role, "ClusterRole", &role, subjects));
+            objects.push(binding(namespace, "ClusterRole", &role, subjects));
         }
         for subject in subjects {
             if !team.contains(subject) {
@@ -206,11 +266,8 @@ fn objects(args: &Args) -> Vec<Json> {
 
     // The chart's roles omit this permission, because they can be bound where the Jobs of other applications run.
     if !team.is_empty() {
-        let rule = json!({"apiGroups": ["batch"], "resources": ["jobs"], "verbs": ["get", "list", "watch"]});
-        objects.extend([
-            json!({"apiVersion": version, "kind": "Role", "metadata": metadata(JOB_VIEWER), "rules": [rule]}),
-            binding(JOB_VIEWER, "Role", JOB_VIEWER, &team),
-        ]);
+        let read_jobs = rule("batch", &["jobs"], &["get", "list", "watch"], &[]);
+        objects.extend(grant(namespace, JOB_VIEWER, &[read_jobs], &team));
     }
 
     for object in &mut objects {
@@ -219,20 +276,74 @@ fn objects(args: &Args) -> Vec<Json> {
     objects
 }
 
+/// A ServiceAccount with this annotation, and its permissions.
+fn account(namespace: &str, name: &str, annotation: &str, rules: &[Json]) -> [Json; 3] {
+    let metadata = json!({"name": name, "namespace": namespace, "annotations": {annotation: "true"}});
+    let [role, binding] = grant(
+        namespace,
+        &format!("ashlar-account-{name}"),
+        rules,
+        &[account_subject(namespace, name)],
+    );
+    [
+        json!({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}),
+        role,
+        binding,
+    ]
+}
+
+fn account_subject(namespace: &str, name: &str) -> Json {
+    json!({"kind": "ServiceAccount", "namespace": namespace, "name": name})
+}
+
+/// The empty output objects, and the permissions for those in other namespaces.
+fn output_objects(args: &Args) -> Vec<Json> {
+    let (team, account) = (&args.team, &args.service_account);
+    let mut objects = Vec::new();
+    let mut other_namespaces = BTreeSet::new();
+    for (kind, namespace, OutputObject { workspace, name, .. }) in args.outputs() {
+        let mut writer = workspace.clone();
+        if namespace != team {
+            writer = format!("{team}/{workspace}");
+            other_namespaces.insert(namespace);
+        }
+        // Without `data`, applying the object again does not remove the outputs.
+        let metadata = json!({"name": name, "namespace": namespace, "annotations": {OUTPUTS_OF: writer}});
+        objects.push(json!({"apiVersion": "v1", "kind": kind, "metadata": metadata}));
+    }
+
+    for namespace in other_namespaces {
+        let role = format!("ashlar-outputs:{team}:{account}");
+        objects.extend(grant(
+            namespace,
+            &role,
+            &output_rules(args, namespace),
+            &[account_subject(team, account)],
+        ));
+    }
+    objects
+}
+
+/// A Role, and its RoleBinding of the same name.
+fn grant(namespace: &str, name: &str, rules: &[Json], subjects: &[Json]) -> [Json; 2] {
+    let metadata = json!({"name": name, "namespace": namespace});
+    let role =
+        json!({"apiVersion": format!("{RBAC}/v1"), "kind": "Role", "metadata": metadata, "rules": rules});
+    [role, binding(namespace, "Role", name, subjects)]
+}
+
+fn binding(namespace: &str, kind: &str, role: &str, subjects: &[Json]) -> Json {
+    json!({
+        "apiVersion": format!("{RBAC}/v1"), "kind": "RoleBinding", "metadata": {"name": role, "namespace": namespace},
+        "roleRef": {"apiGroup": RBAC, "kind": kind, "name": role}, "subjects": subjects,
+    })
+}
+
 /// The rules of the ServiceAccount's Role.
 ///
 /// It can read Secrets only by name, because the namespace also contains the states. It cannot create Secrets: RBAC does not
 /// limit creation by name or type, so the account could create a token Secret for any other account.
 fn rules(args: &Args) -> Vec<Json> {
-    let rule = |group: &str, resources: &[&str], verbs: &[&str], names: &[String]| {
-        compact([
-            ("apiGroups", json!([group])),
-            ("resources", json!(resources)),
-            ("verbs", json!(verbs)),
-            ("resourceNames", json!(names)),
-        ])
-    };
-
     let mut rules = vec![
         rule("", &["configmaps"], &["get"], &[]),
         rule("source.toolkit.fluxcd.io", &FLUX_SOURCES, &["get"], &[]),
@@ -240,19 +351,50 @@ fn rules(args: &Args) -> Vec<Json> {
     if !args.secret.is_empty() {
         rules.push(rule("", &["secrets"], &["get"], &args.secret));
     }
-    if !args.output_secret.is_empty() {
-        let names: Vec<_> = args
-            .output_secret
-            .iter()
-            .map(|secret| secret.name.clone())
-            .collect();
-        rules.push(rule("", &["secrets"], &["get", "update"], &names));
-    }
-    if !args.output_configmap.is_empty() {
+    rules.extend(output_rules(args, &args.team));
+
+    let created = Vec::from_iter(args.output_configmap.iter().filter_map(|map| match map {
+        OutputConfigMap::Created(name) => Some(name.clone()),
+        OutputConfigMap::Printed(_) => None,
+    }));
+    if !created.is_empty() {
         rules.push(rule("", &["configmaps"], &["create"], &[]));
-        rules.push(rule("", &["configmaps"], &["update"], &args.output_configmap));
+        rules.push(rule("", &["configmaps"], &["update"], &created));
     }
     rules
+}
+
+/// The rules of the apply account's Role. It only reads the objects that `spec.applyIdentity` refers to.
+fn apply_rules(args: &Args) -> Vec<Json> {
+    let mut rules = vec![rule("", &["configmaps"], &["get"], &[])];
+    if !args.apply_secret.is_empty() {
+        rules.push(rule("", &["secrets"], &["get"], &args.apply_secret));
+    }
+    rules
+}
+
+/// The rules for writing the printed output objects of one namespace.
+fn output_rules(args: &Args, namespace: &str) -> Vec<Json> {
+    let mut rules = Vec::new();
+    for (kind, resource) in [("Secret", "secrets"), ("ConfigMap", "configmaps")] {
+        let objects = args
+            .outputs()
+            .filter(|output| (output.0, output.1) == (kind, namespace));
+        let names = Vec::from_iter(objects.map(|(.., object)| object.name.clone()));
+        if !names.is_empty() {
+            rules.push(rule("", &[resource], &["get", "update"], &names));
+        }
+    }
+    rules
+}
+
+fn rule(group: &str, resources: &[&str], verbs: &[&str], names: &[String]) -> Json {
+    compact([
+        ("apiGroups", json!([group])),
+        ("resources", json!(resources)),
+        ("verbs", json!(verbs)),
+        ("resourceNames", json!(names)),
+    ])
 }
 
 #[cfg(test)]
@@ -286,6 +428,47 @@ mod tests {
         for value in ["out", "app:", ":out"] {
             assert!(parse("--output-secret", value).is_err(), "{value}");
         }
+    }
+
+    #[test]
+    fn only_the_apply_account_reads_an_apply_secret() {
+        let mut args = parse("--apply-account", "applies").unwrap();
+        args.apply_secret.push("write-key".to_owned());
+        let objects = objects(&args);
+
+        let readers = objects
+            .iter()
+            .filter(|object| object["rules"].to_string().contains("write-key"));
+        assert_eq!(
+            Vec::from_iter(readers.map(|role| &role["metadata"]["name"])),
+            ["ashlar-account-applies"]
+        );
+        let account = objects
+            .iter()
+            .find(|object| object["metadata"]["name"] == "applies")
+            .unwrap();
+        let annotations = &account["metadata"]["annotations"];
+        assert!(annotations[ALLOW_APPLIES] == "true" && annotations[ALLOW_WORKSPACES].is_null());
+        assert!(parse("--apply-secret", "write-key").is_err());
+    }
+
+    #[test]
+    fn another_namespace_grants_access_to_only_the_outputs_object() {
+        let objects = objects(&parse("--output-configmap", "app:shop/out").unwrap());
+        let in_shop = Vec::from_iter(
+            objects
+                .iter()
+                .filter(|object| object["metadata"]["namespace"] == "shop"),
+        );
+        let [output, role, binding] = in_shop[..] else {
+            panic!("{in_shop:?}")
+        };
+
+        assert_eq!(output["metadata"]["annotations"][OUTPUTS_OF], "team/app");
+        let rule = json!({"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "update"], "resourceNames": ["out"]});
+        assert_eq!(role["rules"], json!([rule]));
+        assert_eq!(binding["subjects"], json!([account_subject("team", "terraform")]));
+        assert!(!json!(objects).to_string().contains("create"));
     }
 
     #[test]

@@ -10,7 +10,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::kubernetes::object_key::ObjectKey;
+use crate::{kubernetes::object_key::ObjectKey, reporting::contradiction::Contradiction};
 
 const VERSION: u32 = 1;
 
@@ -36,6 +36,13 @@ pub struct Bookkeeping {
     /// Absent unless the Workspace has a state and a replica of it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replica_comparison: Option<ReplicaComparison>,
+    /// The input digest of a plan that the apply identity has contradicted, and how. It remains while new plans have the
+    /// same inputs and readings.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub contradiction: Option<(String, Contradiction)>,
+    /// The input digest of the last complete apply with an apply identity.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reviewed_inputs: Option<String>,
 }
 
 /// Whether a state that may come from an outdated backup has been compared with its replica.

@@ -44,6 +44,8 @@ pub mod key {
     pub const WORKSPACE_KEYS: &str = "keys";
     /// A kubeconfig for the storage account. Its token expires with the Secret.
     pub const KUBECONFIG: &str = "kubeconfig";
+    /// If the Pod has the apply identity, tokens of the Workspace's ordinary account by [`super::token_file`].
+    pub const ORDINARY_TOKENS: &str = "ordinary-tokens";
     /// The `Ticket` for the operator's provider cache, if that is enabled.
     pub const PROVIDER_CACHE: &str = "provider-cache";
     /// Commands to the Job, whose values do not matter.

@@ -13,7 +13,7 @@ use crate::{
     changes::moves::Move,
     kubernetes::workspace_ref::WorkspaceRef,
     previews::planned_outputs::PlannedOutputs,
-    reporting::message::format_errors,
+    reporting::{contradiction::Contradiction, message::format_errors},
     run::request::FormatVersion,
     sources::{branch::ComparedBranches, source::FetchRequest},
     states::replica::ReplicaReport,
@@ -41,6 +41,9 @@ pub struct RunResult {
     /// Whether the run failed to plan a destroy, and the configuration protects a resource with `prevent_destroy`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_destroy_prevented: bool,
+    /// Set if the apply identity has stopped an apply before its first change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub contradiction: Option<Contradiction>,
 }
 
 impl From<Result<Outcome, RunError>> for RunResult {
@@ -54,6 +57,7 @@ impl From<Result<Outcome, RunError>> for RunResult {
             backend: None,
             replica: None,
             is_destroy_prevented: false,
+            contradiction: None,
         }
     }
 }
@@ -136,6 +140,9 @@ pub struct PlanContents {
     /// The changes of a retry or a drift correction that write a generated value to only some of its users.
     #[serde(default, skip_serializing_if = "ChangeSet::is_empty")]
     pub splitting_values: ChangeSet,
+    /// The plan's value of [`Contradiction::readings`], if it has changes and an apply identity.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub readings: Option<String>,
     /// Whether the module's backend holds a state that another tool wrote. `None` if the plan did not determine that.
     #[serde(default)]
     pub is_backend_changed: Option<bool>,

@@ -1,5 +1,6 @@
 //! Hashes the provider inputs that an approval *binds*, which means that the plan digest covers them. A value from a
-//! Secret may rotate while a plan waits, so only the reference to it is hashed here, and not its content.
+//! Secret may rotate while a plan waits, so only the reference to it is hashed here, and not its content. With an apply
+//! identity, only that identity's own Secrets may rotate.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -9,8 +10,8 @@ use serde_json::json;
 
 use crate::settings::{inputs::RunInputs, variables::is_document_key};
 
-/// The part of a plan's digest that covers the provider settings, the ServiceAccount, the `bindings` and the ephemeral
-/// variables.
+/// The part of a plan's digest that covers the provider settings, the ServiceAccount, the `bindings`, the ephemeral
+/// variables and the apply identity.
 ///
 /// `bindings` names the provider configurations that the spec refers to, and the image of the Job. `ephemeral` names
 /// the ephemeral variables. They are hashed here because the plan itself does not store their values.
@@ -37,7 +38,16 @@ pub fn for_digest(
         .collect();
 
     let bound = json!(["binding", inputs.settings, account, bindings, variables]);
-    keys.keyed_hash(bound.to_string().as_bytes())
+    hash(bound, inputs, keys)
+}
+
+/// Hashes `parts`, and the apply identity if there is one.
+fn hash(parts: serde_json::Value, inputs: &RunInputs, keys: &WorkspaceKeys) -> String {
+    let covered = match &inputs.apply_identity {
+        Some(identity) => json!([parts, identity]),
+        None => parts,
+    };
+    keys.keyed_hash(covered.to_string().as_bytes())
 }
 
 /// Reduces inputs to the parts that [`for_digest`] and [`references`] read. The result has no contents of Secrets, so a
@@ -51,6 +61,7 @@ pub fn bound_inputs(inputs: &RunInputs) -> RunInputs {
     RunInputs {
         variables,
         settings: inputs.settings.clone(),
+        apply_identity: inputs.apply_identity.clone(),
         ..RunInputs::default()
     }
 }
@@ -64,5 +75,5 @@ pub fn references(inputs: &RunInputs, keys: &WorkspaceKeys) -> String {
         .map(|(name, value)| (name, &value.location, value.precedence))
         .collect();
     let references = json!(["references", inputs.settings, locations]);
-    format!("{:.16}", keys.keyed_hash(references.to_string().as_bytes()))
+    format!("{:.16}", hash(references, inputs, keys))
 }

@@ -54,6 +54,9 @@ pub struct RunInputs {
     /// ConfigMap, which could have set any variable.
     #[serde(default)]
     pub unavailable: BTreeSet<String>,
+    /// Describes `spec.applyIdentity`, whose credentials are not among these inputs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub apply_identity: Option<IdentityBinding>,
     /// The settings of the run's Job. `None` if the run executes in the operator.
     pub job: Option<Execution>,
     /// Redacts every sensitive value in these inputs.
@@ -86,6 +89,18 @@ pub struct EnvVar {
     pub value: String,
     /// Whether the value comes from a reference or looks like a credential. This affects only digests, not redaction.
     pub sensitive: bool,
+}
+
+/// What an approval binds of `spec.applyIdentity`. Its encoding is part of plan digests.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct IdentityBinding {
+    pub account: String,
+    /// The block's own settings, without credentials.
+    pub settings: ProviderSettings,
+    /// The fields of the ordinary settings that the block does not replace.
+    pub inherited: BTreeSet<String>,
+    /// A keyed hash of the contents of all ordinary inputs, and of the destinations in the block's own Secrets.
+    pub contents: String,
 }
 
 impl RunInputs {

@@ -15,6 +15,7 @@ use ashlar_api::{
     Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::{
+    reporting::bookkeeping::Bookkeeping,
     run::request::plan_kind,
     settings::inputs::InputError,
     states::{
@@ -52,6 +53,10 @@ pub(crate) fn track(
     if !is_applied {
         next = status.authorship.clone().unwrap_or_default();
         next.incomplete |= awaits_input || has_unknown_author(workspace, status);
+    } else if workspace.spec.apply_identity.is_some() {
+        // Nobody reviews an edit that plans no changes. It can add code or settings that take effect in the next apply, so
+        // its author must not be the only approver of that apply.
+        next.incomplete = Bookkeeping::read(status).reviewed_inputs.as_deref() != inputs;
     }
 
     // An edit of the spec explains one new input digest, which `next.inputs` records. If the digest changes again
@@ -85,6 +90,25 @@ pub(crate) fn track(
         next.attributed_plan = Some(plan.digest.clone());
     }
     Some(next)
+}
+
+/// Records the inputs with which a Workspace with an apply identity has completed an apply. Call this before [`track`].
+pub(crate) fn track_reviewed_inputs(
+    status: &mut WorkspaceStatus,
+    spec: &WorkspaceSpec,
+    inputs: Option<&str>,
+) {
+    let has_applied = status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.standing == Standing::Applied);
+    if let Some(inputs) = inputs
+        && spec.apply_identity.is_some()
+        && has_applied
+        && is_applied(spec.mode, status, inputs)
+    {
+        Bookkeeping::update(status, |facts| facts.reviewed_inputs = Some(inputs.to_owned()));
+    }
 }
 
 /// Whether something has changed for which the annotation does not name the author.
@@ -122,6 +146,8 @@ pub(crate) struct Authorship {
     pub(crate) extra_approvers: BTreeSet<String>,
     /// Whether the Workspace records its authors.
     pub(crate) is_recorded: bool,
+    /// Whether an edit that planned no changes leaves an unknown author.
+    pub(crate) counts_empty_plans: bool,
     /// The patterns of automated accounts other than ServiceAccounts.
     automation_users: Vec<String>,
 }
@@ -137,6 +163,7 @@ impl Authorship {
             extra_approvers: people.filter(|_| !authors.complete).cloned().collect(),
             authors,
             is_recorded,
+            counts_empty_plans: workspace.spec.apply_identity.is_some(),
             automation_users: automation_users.to_vec(),
         }
     }

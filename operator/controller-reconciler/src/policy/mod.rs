@@ -53,6 +53,8 @@ pub(crate) struct Findings {
     pub(crate) problems: Vec<Problem>,
     /// Set if the Workspace's own apply windows are invalid.
     pub(crate) spec_problem: Option<Problem>,
+    /// Whether the Workspace has an apply identity, although the PlanPolicies would let an author apply alone.
+    pub(crate) lacks_two_person_rule: bool,
     /// The PlanPolicies that have frozen applies.
     pub(crate) freezes: Vec<String>,
     /// The lists of apply windows that allow no apply now. Each has its origin: a PlanPolicy or `spec.applyWindows`.
@@ -170,6 +172,9 @@ pub(crate) fn find(
     );
 
     let mut findings = pauses(subject, covering.as_deref().unwrap_or_default());
+    let has_identity = subject.workspace.spec.apply_identity.is_some();
+    findings.lacks_two_person_rule =
+        has_identity && covering.is_ok() && rules.two_person_results().next().is_none();
     let Some(plan) = subject.plan else {
         return (rules, findings);
     };
@@ -235,7 +240,20 @@ fn add_plan(
         return;
     };
 
-    let matched = results.matches.iter().map(|result| MatchedRule {
+    // A plan's own Pod reports the results. The rules that guard the apply identity do not depend on that report.
+    let mut matches = results.matches.to_vec();
+    if subject.workspace.spec.apply_identity.is_some() {
+        for result in rules.two_person_results() {
+            let is_same_rule =
+                |other: &RuleResult| other.policy == result.policy && other.rule == result.rule;
+            match matches.iter_mut().find(|other| is_same_rule(other)) {
+                Some(reported) => *reported = result,
+                None => matches.push(result),
+            }
+        }
+    }
+
+    let matched = matches.iter().map(|result| MatchedRule {
         result: result.clone(),
         requirement: rules.requirement(result),
         is_unconditional: rules.is_unconditional(result),

@@ -17,7 +17,8 @@ use serde_json::json;
 
 use super::sidecars::requested;
 
-/// Computes the input digest: a keyed hash of the plan settings, files, variables, environment and backend settings.
+/// Computes the input digest: a keyed hash of the plan settings, files, variables, environment, backend settings and
+/// apply identity.
 pub(super) fn inputs_digest(
     spec: &WorkspaceSpec,
     files: &SourceFiles,
@@ -27,12 +28,21 @@ pub(super) fn inputs_digest(
     let backend = spec.backend();
     let backend_type = backend.and_then(|backend| backend.ty);
     let backend = backend.map(|backend| json!([backend.config_files, backend.config]).to_string());
+    let identity = inputs
+        .apply_identity
+        .as_ref()
+        .map(|identity| json!(identity).to_string());
 
     let mut values: Vec<_> = value_parts(&inputs.variables).collect();
     values.push((b"env", b""));
     values.extend(inputs.env_parts());
     values.extend(backend.iter().map(|text| (&b"\0backend"[..], text.as_bytes())));
     values.extend(backend_type.map(|ty| (&b"\0backend type"[..], ty.as_str().as_bytes())));
+    values.extend(
+        identity
+            .iter()
+            .map(|text| (&b"\0apply identity"[..], text.as_bytes())),
+    );
     if spec.required_version == Some(RequiredVersion::Warn) {
         values.push((b"\0required version", b"Warn"));
     }

@@ -39,6 +39,11 @@ impl JobPolicy {
         }
 
         // Do not fall back to in-process execution, which could give providers a different identity.
+        if is_namespace_terminating && spec.apply_identity.is_some() {
+            return invalid(
+                "Jobs cannot be created in a terminating namespace, and spec.applyIdentity needs one. Set spec.deletionPolicy to Retain, and adopt the retained state in another namespace.",
+            );
+        }
         if is_namespace_terminating {
             return invalid(
                 "Jobs cannot be created in a terminating namespace. If the installation allows it and the providers do not depend on the Job's Pod, set spec.execution.mode to InProcess.",

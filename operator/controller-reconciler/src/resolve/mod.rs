@@ -11,6 +11,7 @@
 //! | `objects` | yes | The referenced Secrets, ConfigMaps and Flux source |
 //! | `outputs` | yes | The outputs in the states of other Workspaces |
 //! | `provider_configs` | yes | ProviderConfigs and ClusterProviderConfigs |
+//! | `apply_identity` | yes | The credentials that only an approved apply receives |
 //! | `inline` | no | The files of an inline or ConfigMap source |
 //! | `source` | no | The request for the next fetch, and whether the last fetch is still valid |
 //! | `variables` | no | Variables and the environment |
@@ -22,6 +23,7 @@
 //! | `preview` | no | The reduced spec from which the preview of a pull request gets its inputs |
 //! | `retained` | no | The copy of the referenced objects that a destroy can use after they are deleted |
 
+pub(crate) mod apply_identity;
 mod credentials;
 mod digest;
 pub mod encryption;
@@ -42,7 +44,10 @@ use std::sync::Arc;
 use ashlar_api::{InputsStatus, Mode, Workspace, WorkspaceSpec};
 use ashlar_controller_model::{
     run::request::SourceFiles,
-    settings::inputs::{InputError, RunInputs},
+    settings::{
+        apply_identity::IdentityInputs,
+        inputs::{InputError, RunInputs},
+    },
     sources::{
         bundle::Bundle,
         source::{FetchRequest, LoadedFiles},
@@ -80,6 +85,8 @@ pub(crate) struct Resolution {
     /// destroy then uses the configuration of the last applied plan, and only searches these files for destroy
     /// settings.
     pub(crate) unplanned_files: Option<Bundle>,
+    /// The credentials of `spec.applyIdentity`. If they cannot be resolved, neither can the other inputs.
+    pub(crate) apply_identity: Option<IdentityInputs>,
 }
 
 impl Resolution {
@@ -102,6 +109,8 @@ pub struct Capabilities {
     pub shared_checks: bool,
     /// Whether one Job may execute the plans of several Workspaces.
     pub reuses_jobs: bool,
+    /// Whether no provider starts without Landlock, in a Job or in the operator.
+    pub requires_landlock: bool,
 }
 
 impl Capabilities {
@@ -131,6 +140,7 @@ pub(crate) fn resolve(
             current: Err(error.clone()),
             source: None,
             unplanned_files: None,
+            apply_identity: None,
             remaining: destroys.then(|| Err(error.clone())),
         };
     }
@@ -164,6 +174,7 @@ pub(crate) fn resolve(
         source,
         remaining,
         unplanned_files,
+        apply_identity: apply_identity::resolve(spec, objects).ok().flatten(),
     }
 }
 
@@ -227,6 +238,14 @@ fn complete(
     }
 
     inputs.settings = settings::list(spec, objects, configs);
+    if let Some(identity) = apply_identity::resolve(spec, objects)? {
+        inputs.apply_identity = Some(apply_identity::bind(
+            &identity,
+            &inputs,
+            capabilities.requires_landlock,
+            keys,
+        )?);
+    }
     Ok(inputs)
 }
 

@@ -9,7 +9,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{InputKind, KeyRef, ObservedInput, StateEncryption, ValueSource, WorkspaceSpec};
+use ashlar_api::{
+    ApplyIdentity, InputKind, KeyRef, ObservedInput, StateEncryption, ValueSource, WorkspaceSpec,
+};
 use ashlar_controller_model::{
     reporting::message::api_error,
     settings::inputs::{InputError, ObjectData, object_bytes},
@@ -105,7 +107,15 @@ pub(crate) fn state_encryption(spec: &WorkspaceSpec) -> Option<&StateEncryption>
     spec.state.as_ref()?.encryption.as_ref()
 }
 
-/// The kind and name of every Secret and ConfigMap that the spec references, for any purpose.
+/// The kind and name of each Secret and ConfigMap that `spec.applyIdentity` references.
+pub(super) fn of_apply_identity(block: &ApplyIdentity) -> BTreeSet<(InputKind, &str)> {
+    let of_env = block.env.iter().map(|variable| &variable.value_from);
+    let sources = of_env.chain(block.credential_files.iter().map(|file| &file.value_from));
+    let keys = sources.flatten().filter_map(key_reference);
+    keys.map(|(kind, key)| (kind, &*key.name)).collect()
+}
+
+/// The kind and name of every Secret and ConfigMap that the spec references, except in `spec.applyIdentity`.
 fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> {
     let mut objects = BTreeSet::new();
     for reference in input_references(spec) {
@@ -127,7 +137,7 @@ fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> 
     objects
 }
 
-/// The keys of the referenced Secrets, ConfigMaps, Flux source and ServiceAccount, whether they exist or not. A change
+/// The keys of the referenced Secrets, ConfigMaps, Flux source and ServiceAccounts, whether they exist or not. A change
 /// to any of them triggers a reconcile.
 pub(crate) fn referenced_keys(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<ObjectKey> {
     let key = |(kind, name): (InputKind, &str)| ObjectKey::new(kind.as_str(), namespace, name);
@@ -135,6 +145,14 @@ pub(crate) fn referenced_keys(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet
     keys.extend(flux_source_key(namespace, spec));
     if let Some(name) = &spec.service_account_name {
         keys.insert(ObjectKey::new("ServiceAccount", namespace, name));
+    }
+    if let Some(block) = &spec.apply_identity {
+        keys.extend(of_apply_identity(block).into_iter().map(key));
+        keys.insert(ObjectKey::new(
+            "ServiceAccount",
+            namespace,
+            &block.service_account_name,
+        ));
     }
     keys
 }
@@ -203,6 +221,8 @@ pub struct ReferencedObjects {
     /// Set if the ServiceAccount of a deleted Workspace is gone, and the destroy continues with the stored copy. It is
     /// the error to report if the run needs the account itself, for example for a token.
     pub(crate) missing_account: Option<InputError>,
+    /// The objects that `spec.applyIdentity` references, which its own ServiceAccount has read.
+    pub(crate) of_apply_identity: Option<Box<Self>>,
     /// The outputs of the Workspaces that an `outputRef` names.
     pub outputs: DependencyOutputs,
     /// The secret strings in those outputs that are *withheld*: not declared sensitive, but known to contain a secret.

@@ -21,7 +21,8 @@ pub struct PreviewPolicy {
 /// Derives the spec for a preview from the Workspace's `own` spec and its `spec.pullRequests`. Fails if the preview
 /// would break the installation's policy.
 ///
-/// The result has no source, module or encryption credentials, so that a preview's account needs no access to them.
+/// The result has no source, module or encryption credentials, so that a preview's account needs no access to them. It
+/// has no apply identity either.
 pub(crate) fn spec(
     own: &WorkspaceSpec,
     settings: &PreviewSettings,
@@ -60,6 +61,7 @@ pub(crate) fn spec(
         source: Source::default(),
         module_credentials: Vec::new(),
         state: None,
+        apply_identity: None,
         ..own.clone()
     };
     if mode.is_some() {

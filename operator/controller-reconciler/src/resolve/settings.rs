@@ -50,7 +50,7 @@ pub(super) fn list(
 }
 
 /// The settings that have a value, by the path of their field.
-fn of_spec(
+pub(super) fn of_spec(
     env: &[EnvVariable],
     files: &[CredentialFile],
     objects: &ReferencedObjects,

@@ -19,8 +19,8 @@ fn keys(workspace: &Workspace) -> WorkspaceKeys {
     OperatorKey::new([1; 32]).workspace(&workspace.uid().unwrap_or_default())
 }
 
-/// Resolves in a namespace with the Secret `s`, whose key `k` holds `secret`.
-fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str) -> Resolution {
+/// A namespace with the Secret `s`, whose key `k` holds `secret`.
+fn objects(secret: &str) -> ReferencedObjects {
     let data = [
         (
             (InputKind::Secret, "s".to_owned()),
@@ -33,19 +33,13 @@ fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str
                 .into(),
         ),
     ];
-    let objects = ReferencedObjects {
-        namespace: "team".to_owned(),
+    ReferencedObjects {
         data: data.into(),
-        artifact: None,
-        identity_error: None,
-        missing_account: None,
-        is_namespace_terminating: false,
-        earlier: Default::default(),
-        is_forbidden: false,
-        withheld: Vec::new(),
-        peer_states: Vec::new(),
-        outputs: Default::default(),
-    };
+        ..ReferencedObjects::empty("team")
+    }
+}
+
+fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str) -> Resolution {
     let sidecar = json!({"network": "unix", "address": "/x", "protocol": 6, "version": "1.0.0"});
     let sidecars = json!({"hashicorp/random": sidecar, "a.test/b/c": sidecar}).to_string();
     resolve(
@@ -54,7 +48,7 @@ fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str
             status: source,
             record: &Default::default(),
         },
-        &objects,
+        &objects(secret),
         &Vec::new(),
         &Capabilities {
             sidecars: ashlar_provider::Sidecar::parse_config(&sidecars).unwrap(),
@@ -288,4 +282,84 @@ fn listed_files_and_the_backend_distinguish_workspaces() {
     let origin = |name: &str| ashlar_controller_model::states::origin::of(&workspace(listing(&[name])).spec);
     assert_ne!(origin("a"), origin("b"));
     assert_eq!(origin("a"), origin("./a"));
+}
+
+/// Resolves a Workspace with this `applyIdentity.env`. Each identity can read its own Secret `s`.
+fn with_apply_identity(env: Value, secrets: [&str; 2], capabilities: &Capabilities) -> Resolution {
+    let mut spec = from_secret("env", "s", "k");
+    spec["serviceAccountName"] = json!("plans");
+    spec["applyIdentity"] = json!({"serviceAccountName": "applies", "env": env});
+    let workspace = workspace(spec);
+
+    let [mut objects, own] = secrets.map(objects);
+    objects.of_apply_identity = Some(Box::new(own));
+    let history = source::History {
+        status: None,
+        record: &Default::default(),
+    };
+    resolve(
+        &workspace,
+        history,
+        &objects,
+        &Vec::new(),
+        capabilities,
+        &keys(&workspace),
+    )
+}
+
+fn sandboxed_jobs() -> Capabilities {
+    let mut capabilities = Capabilities {
+        requires_landlock: true,
+        ..Capabilities::default()
+    };
+    capabilities.jobs.mode = execution::JobMode::Required;
+    capabilities
+}
+
+// Guards: guarantee write-credentials-reach-only-an-approved-apply
+#[test]
+fn an_apply_identity_needs_jobs_and_landlock_and_sets_no_variable() {
+    let without_landlock = Capabilities {
+        requires_landlock: false,
+        ..sandboxed_jobs()
+    };
+    let without_jobs = Capabilities {
+        requires_landlock: true,
+        ..Capabilities::default()
+    };
+    for (name, capabilities, remedy) in [
+        ("ROLE", without_jobs, "jobs.mode"),
+        ("ROLE", without_landlock, "ASHLAR_REQUIRE_FENCE"),
+        ("TF_VAR_role", sandboxed_jobs(), "terraform.applying"),
+    ] {
+        let env = json!([{"name": name, "value": "writer"}]);
+        match with_apply_identity(env, ["a", "b"], &capabilities).current {
+            Err(InputError::Invalid(message)) => assert!(message.contains(remedy), "{message}"),
+            _ => panic!("the error does not name {remedy}"),
+        }
+    }
+}
+
+#[test]
+fn the_inputs_of_a_plan_have_no_credential_of_the_apply_identity_and_ignore_its_rotation() {
+    let resolve = |name: &str, secrets| {
+        let env = json!([
+            {"name": name, "valueFrom": {"secretKeyRef": {"name": "s", "key": "k"}}},
+            {"name": "API_TOKEN", "value": "inline-token"},
+            {"name": "DATABASE_URL", "value": "postgres://owner:inline-password@db.test/app"},
+        ]);
+        with_apply_identity(env, secrets, &sandboxed_jobs())
+            .current
+            .unwrap()
+    };
+    let digest = |name, secrets| resolve(name, secrets).status.digest;
+
+    let inputs = json!(resolve("ACCESS_KEY", ["ordinary", "write-key"]).inputs).to_string();
+    assert!(
+        inputs.contains("db.test") && !inputs.contains("write-key") && !inputs.contains("inline-"),
+        "{inputs}"
+    );
+
+    assert_eq!(digest("ACCESS_KEY", ["a", "b"]), digest("ACCESS_KEY", ["a", "c"]));
+    assert_ne!(digest("ROLE_ARN", ["a", "b"]), digest("ROLE_ARN", ["a", "c"]));
 }

@@ -40,6 +40,7 @@
 //!   reused.
 //! - If a Workspace has a ServiceAccount, the objects that the Workspace's author selects are read only with that
 //!   account's permissions. The account's credential files exist only during a run.
+//! - Only the providers and provisioners of an apply receive the apply identity. Backends and the replica never do.
 //! - The operator never writes to a directory that a provider can write to, and follows no link out of one.
 
 mod apply;
@@ -134,6 +135,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
     if result.outcome.is_err() {
         result.completed = session.handle.completed();
         result.is_destroy_prevented = session.handle.is_destroy_prevented();
+        result.contradiction = session.handle.contradiction();
     }
     if let Some(revision) = &info.revision
         && let Err(RunError::Failed { message, .. }) | Ok(Outcome::OperationFailed(message)) =

@@ -228,6 +228,9 @@ pub struct JobArgs {
         value_delimiter = ','
     )]
     pub job_allowed_images: Vec<String>,
+    /// Hashes with which a Job verifies its Secret. The operator sets this flag in a Job that has an apply identity.
+    #[arg(long, hide = true)]
+    pub job_pin: Option<String>,
     /// File with additional CA certificates for Jobs.
     #[arg(long, env = "ASHLAR_JOB_CA_FILE")]
     pub job_ca_file: Option<PathBuf>,

@@ -71,7 +71,7 @@ use ashlar_controller_runs::{
     },
     run::{
         context::env::SharedResources,
-        inputs::credentials::CredentialStore,
+        inputs::credentials::{CredentialStore, TokenSource},
         queue::{CheckPolicy, FairQueue},
         reuse::sharing::Sharing,
     },
@@ -133,7 +133,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let config = Config::infer()
         .await
         .context("failed to load a kubeconfig or in-cluster configuration")?;
-    let credentials = CredentialStore::new(work.credentials.clone(), &config, None)
+    let credentials = CredentialStore::new(work.credentials.clone(), &config, TokenSource::Requested)
         .with_owner(args.processes.bounds().user);
     let job_settings = (args.jobs.jobs != JobMode::Disabled)
         .then(|| job::settings::source(&args, cluster_entry(&config)))
@@ -274,6 +274,7 @@ async fn options(
             sidecars,
             shared_checks: args.warm.warm_share_for_checks,
             reuses_jobs: args.jobs.job_reuse,
+            requires_landlock: job::settings::requires_landlock(args),
             jobs: JobPolicy {
                 mode: args.jobs.jobs,
                 allowed_images: args.jobs.job_allowed_images.clone(),

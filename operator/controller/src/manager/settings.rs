@@ -125,6 +125,7 @@ impl LocalSettings {
             sharing: None,
             fetcher: self.fetcher.into(),
             credentials,
+            apply_credentials: None,
             active_runs: Default::default(),
             precedence: Default::default(),
         }

@@ -201,7 +201,7 @@ fn takes_precedence(error: &EvaluationError, earlier: &EvaluationError) -> bool 
     earlier.kind == ErrorKind::UnknownValue && error.kind != ErrorKind::UnknownValue
 }
 
-fn matched_result(policy: &str, rule: &PolicyRule, addresses: &[String]) -> RuleResult {
+pub(super) fn matched_result(policy: &str, rule: &PolicyRule, addresses: &[String]) -> RuleResult {
     let mut message = format!("Rule {policy}/{} matches", rule.name);
     for (index, address) in addresses.iter().take(MAX_ADDRESSES).enumerate() {
         let separator = if index == 0 { " " } else { ", " };

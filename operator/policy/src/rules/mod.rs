@@ -92,6 +92,19 @@ impl Rules {
             .any(|(_, rule)| rule.effect == RuleEffect::RequireApproval && matches_every_plan(rule))
     }
 
+    /// The results that every plan has for the rules that require the approval of someone other than its authors.
+    pub fn two_person_results(&self) -> impl Iterator<Item = RuleResult> {
+        self.policy_rules.iter().filter_map(|(policy, rule)| {
+            let excludes_authors = rule
+                .require
+                .as_ref()
+                .is_some_and(|require| require.exclude_author);
+            let is_two_person =
+                rule.effect == RuleEffect::RequireApproval && excludes_authors && matches_every_plan(rule);
+            is_two_person.then(|| evaluate::matched_result(policy, rule, &[]))
+        })
+    }
+
     /// The policy name and the rule name of each `Deny` rule.
     pub fn deny_rules(&self) -> impl Iterator<Item = (&str, &str)> {
         self.policy_rules

@@ -12,7 +12,7 @@ use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_apply::Reading;
 use ashlar_config::{Input, VersionCheck};
 use ashlar_diag::{Diags, Sources};
-use ashlar_plan::{Engine, Plan, Values};
+use ashlar_plan::{Engine, FinalValues, Plan, Values};
 use ashlar_port::NoProgress;
 use ashlar_provider::Redactor;
 use ashlar_state::State;
@@ -68,14 +68,16 @@ pub async fn read_again(
 }
 
 /// Reads the objects that a plan did not find, and returns the instances of those that exist now. It changes nothing, and
-/// ignores [`ReadAgainRequest::data_sources`].
+/// ignores [`ReadAgainRequest::data_sources`]. A preflight in `extensions` can reject the arguments of the providers.
 pub async fn find_missing_objects(
     settings: &Settings,
     plan: &Plan,
     request: ReadAgainRequest<'_>,
     extensions: Extensions<'_>,
 ) -> ReadAgainOutcome<Vec<ResourceInstance>> {
-    let read = async |engine: &Engine<'_>| ashlar_apply::find_missing_objects(engine, plan).await;
+    let read = async |engine: &Engine<'_>| {
+        ashlar_apply::find_missing_objects(engine, plan, extensions.preflight).await
+    };
     with_engine(settings, plan, &plan.previous_state, request, extensions, read).await
 }
 
@@ -126,12 +128,13 @@ async fn run<T>(
         let schemas = load_schemas(&providers.plugins, &tree, state, Some(plan)).await?;
         let options = &plan.options;
         let hooks = context.hooks();
+        let no_instances = FinalValues::default();
         let values = Values::new(
             &tree,
             &variables,
             &schemas,
             &options.workspace,
-            None,
+            context.extensions.is_applying.then_some(&no_instances),
             &context.files,
         );
         let engine = Engine::new(

@@ -134,6 +134,6 @@ impl<B: Backend> Stack<B> {
             &NoProgress,
             options,
         );
-        block_on(find_missing_objects(&engine, plan))
+        block_on(find_missing_objects(&engine, plan, None))
     }
 }

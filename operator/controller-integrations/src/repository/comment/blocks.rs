@@ -183,12 +183,13 @@ fn render(block: &str) -> String {
     text
 }
 
-/// The text of each provisioner and action, as `kubectl ashlar plan` shows it.
+/// The text of the apply identity, and of each provisioner and action, as `kubectl ashlar plan` shows it.
 pub(super) fn side_effects(review: &PlanReview) -> Vec<String> {
     // `PlanReview` can only be rendered as a whole. Render a review that has nothing but the side effects, and skip the
     // leading lines that even an empty review has.
     let mut reduced = PlanReview::default();
     let context_lines = reduced.to_string().lines().count();
+    reduced.apply_identity.clone_from(&review.apply_identity);
     reduced.provisioners.clone_from(&review.provisioners);
     reduced.actions.clone_from(&review.actions);
 

@@ -123,7 +123,7 @@ impl Summary {
             dependencies: dependencies(&workspace),
             declared: spec.dependencies(&workspace.namespace().unwrap_or_default()),
             reads: input_objects(spec),
-            writes: output_objects(spec),
+            writes: output_objects(&workspace),
             shared_with: spec
                 .outputs
                 .iter()

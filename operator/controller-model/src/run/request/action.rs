@@ -10,7 +10,9 @@ use serde::{Deserialize, Serialize};
 use super::plan::{Configuration, Inputs, PlanParams};
 use crate::{
     run::operation::StateOperation,
-    settings::{destinations::Destinations, inputs::RunInputs, variables::RawValues},
+    settings::{
+        apply_identity::IdentityInputs, destinations::Destinations, inputs::RunInputs, variables::RawValues,
+    },
     sources::source::FetchRequest,
 };
 
@@ -105,6 +107,9 @@ pub struct ApplyParams {
     /// When the plan was first created. An apply that does not follow its plan immediately gets new provider processes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub planned_at: Option<Timestamp>,
+    /// The credentials of `spec.applyIdentity`, which the providers receive in place of the ordinary ones in `inputs`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity: Option<IdentityInputs>,
 }
 
 /// The parameters for planning an Operation that edits the state.

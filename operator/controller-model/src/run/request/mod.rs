@@ -35,7 +35,7 @@ pub use self::{
     },
     settings::RunSettings,
 };
-use crate::settings::inputs::RunInputs;
+use crate::settings::{apply_identity::IdentityInputs, inputs::RunInputs};
 
 /// The format of a request or result. Deserialization fails for a version that this build does not know.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,6 +83,14 @@ impl RunRequest {
             self.info.kind,
             RunKind::Plan(_, Cause::Interval) | RunKind::Replicate
         )
+    }
+
+    /// The apply identity, if the run is an apply that uses it.
+    pub fn apply_identity(&self) -> Option<&IdentityInputs> {
+        match &self.action {
+            RunAction::Apply(params) => params.identity.as_ref(),
+            _ => None,
+        }
     }
 
     /// The inputs of a run that uses the Workspace's credentials, if they are available.

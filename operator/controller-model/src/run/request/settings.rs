@@ -17,11 +17,12 @@ pub struct RunSettings {
     pub plan: PlanSettings,
     #[serde(default)]
     pub ignored_drift: Vec<DriftIgnore>,
-    /// The ServiceAccount that the run acts as. The reconciler requests a plan or apply only if the Workspace may use
-    /// this ServiceAccount, so the run does not check that again.
+    /// The ServiceAccount that the run acts as, except in the providers of an apply that has an apply identity. The
+    /// reconciler requests a plan or apply only if the Workspace may use this ServiceAccount, so the run does not check
+    /// that again.
     pub service_account: Option<String>,
     /// Further settings that the plan digest covers: `KIND:NAME` for each provider configuration that the spec refers
-    /// to, and `image:IMAGE` for the image of a Job.
+    /// to, `image:IMAGE` for the image of a Job, and `applyIdentity:ACCOUNT`.
     pub bindings: Vec<String>,
     /// Whether stored plans must survive a foreground deletion of the Workspace.
     #[serde(default)]
@@ -80,6 +81,9 @@ impl RunSettings {
             .and_then(|execution| execution.image.as_ref())
         {
             bindings.push(format!("image:{image}"));
+        }
+        if let Some(identity) = &spec.apply_identity {
+            bindings.push(format!("applyIdentity:{}", identity.service_account_name));
         }
 
         Self {

@@ -88,7 +88,7 @@ impl Node {
                 .flat_map(|status| status.dependencies.clone())
                 .collect(),
             reads: input_objects(spec),
-            writes: output_objects(spec),
+            writes: output_objects(workspace),
             may_have_resources: has_resources || has_run || has_state_elsewhere(workspace),
             is_destroyed: is_destroyed(workspace),
             is_ending: is_destroyed(workspace)
@@ -151,9 +151,12 @@ pub fn input_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
     objects
 }
 
-pub fn output_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
+/// The objects in its own namespace to which a Workspace writes outputs.
+pub fn output_objects(workspace: &Workspace) -> BTreeSet<(InputKind, String)> {
     let mut objects = BTreeSet::new();
-    let Some(outputs) = &spec.outputs else {
+    let own = workspace.metadata.namespace.as_deref().unwrap_or_default();
+    let outputs = workspace.spec.outputs.as_ref();
+    let Some(outputs) = outputs.filter(|outputs| outputs.namespace_or(own) == own) else {
         return objects;
     };
 

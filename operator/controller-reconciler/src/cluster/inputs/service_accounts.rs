@@ -1,6 +1,6 @@
 //! Decides which identity reads the objects that a Workspace references.
 
-use ashlar_api::{ALLOW_WORKSPACES, WorkspaceSpec};
+use ashlar_api::{ALLOW_APPLIES, ALLOW_WORKSPACES, WorkspaceSpec};
 use ashlar_controller_model::{
     kubernetes::impersonation::{impersonate, username},
     run::job::STORAGE_ACCOUNT,
@@ -75,23 +75,59 @@ impl ServiceAccounts {
         };
 
         let key = ObjectKey::new("ServiceAccount", namespace, account);
-        let object = Api::<ServiceAccount>::namespaced(client.clone(), namespace)
-            .get_metadata_opt(account)
-            .await?;
-        let problem = match object {
-            Some(object)
-                if object
-                    .annotations()
-                    .get(ALLOW_WORKSPACES)
-                    .is_some_and(|value| value == "true") =>
-            {
-                return Ok(Ok(impersonate(client, namespace, account)));
-            }
+        let problem = match Marks::read(client, namespace, account).await? {
+            Some(Marks { applies: true, .. }) => format!(
+                "{key} has the annotation {ALLOW_APPLIES}, so only spec.applyIdentity can name it. Choose another account \
+                 for plans."
+            ),
+            Some(Marks { workspaces: true, .. }) => return Ok(Ok(impersonate(client, namespace, account))),
             Some(_) => format!("{key} lacks the annotation {ALLOW_WORKSPACES}: \"true\"."),
             None => format!("{key} does not exist."),
         };
 
         Ok(Err(InputError::missing_from(key, problem)))
+    }
+
+    /// Like [`Self::client`], for the account of `spec.applyIdentity`.
+    pub(crate) async fn apply_client(
+        &self,
+        client: &Client,
+        namespace: &str,
+        account: &str,
+    ) -> kube::Result<Result<Client, InputError>> {
+        // The operator reads any Secret for a Workspace without an account, including those of Jobs.
+        if self.mode != ServiceAccountMode::Required {
+            let problem = "spec.applyIdentity needs every Workspace to have a ServiceAccount. Ask an administrator to set \
+                           the chart value identity.serviceAccounts to required.";
+            return Ok(Err(InputError::Invalid(problem.to_owned())));
+        }
+        if let Some(problem) =
+            self.rejection("spec.applyIdentity.serviceAccountName", namespace, Some(account))
+        {
+            return Ok(Err(InputError::Invalid(problem)));
+        }
+
+        let key = ObjectKey::new("ServiceAccount", namespace, account);
+        let problem = match Marks::read(client, namespace, account).await? {
+            // Earlier releases do not know `ALLOW_APPLIES`, so they would let a plan use this account.
+            Some(Marks { workspaces: true, .. }) => format!(
+                "{key} has the annotation {ALLOW_WORKSPACES}, which is for the accounts of plans. Choose another \
+                 account, or ask an administrator to remove the annotation."
+            ),
+            Some(Marks { applies: true, .. }) => return Ok(Ok(impersonate(client, namespace, account))),
+            Some(_) => format!(
+                "{key} lacks the annotation {ALLOW_APPLIES}: \"true\". Choose the namespace's apply account, or ask an \
+                 administrator to annotate this one."
+            ),
+            None => format!(
+                "{key} does not exist. An administrator can create it by repeating the namespace's whole kubectl \
+                 ashlar onboard command with --apply-account."
+            ),
+        };
+
+        Ok(Err(
+            InputError::missing_from(key, problem).within("spec.applyIdentity")
+        ))
     }
 
     /// Why the installation does not allow this value of `field`, or `None` if it does.
@@ -125,6 +161,31 @@ impl ServiceAccounts {
             _ => return None,
         };
         Some(problem)
+    }
+}
+
+/// The annotations with which an administrator says what a ServiceAccount is for.
+struct Marks {
+    workspaces: bool,
+    applies: bool,
+}
+
+impl Marks {
+    /// Returns `None` if the account does not exist.
+    async fn read(client: &Client, namespace: &str, account: &str) -> kube::Result<Option<Self>> {
+        let api = Api::<ServiceAccount>::namespaced(client.clone(), namespace);
+        Ok(api.get_metadata_opt(account).await?.map(|object| {
+            let has = |annotation| {
+                object
+                    .annotations()
+                    .get(annotation)
+                    .is_some_and(|value| value == "true")
+            };
+            Self {
+                workspaces: has(ALLOW_WORKSPACES),
+                applies: has(ALLOW_APPLIES),
+            }
+        }))
     }
 }
 

@@ -24,7 +24,10 @@ use super::identity::validated_metadata;
 const REFERENCES: [(&str, &[&str]); 7] = [
     ("credentialFiles", &["name", "valueFrom"]),
     ("env", &["name", "valueFrom"]),
-    ("outputs", &["secretRef", "configMapRef", "shareWith"]),
+    (
+        "outputs",
+        &["secretRef", "configMapRef", "namespace", "shareWith"],
+    ),
     ("pullRequests", &["repositoryRef"]),
     ("state", &["secretSuffix"]),
     ("variables", &["name", "valueFrom"]),

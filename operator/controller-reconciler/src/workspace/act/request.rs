@@ -178,9 +178,18 @@ fn precondition(observed: &Observed, action: &RunAction) -> Option<(String, Prec
             // A queued apply must not write to a replica that has since been removed or changed.
             let replica = observed.annotations.replica_check.as_deref();
             let replica = replica.map(|token| (&b"\0replica"[..], settings_hash(token).as_bytes()));
+            // Nor must it use an apply identity that has since been changed or rotated.
+            let identity = params.identity.as_ref();
+            let identity = identity
+                .map(|identity| json!([identity.account, identity.own.env, identity.own.files]).to_string());
+            let identity = identity
+                .as_ref()
+                .map(|text| (&b"\0apply identity"[..], text.as_bytes()));
             let values_hash = params.inputs.get().ok().map(|inputs| {
                 let parts = value_parts(&inputs.variables).chain(inputs.env_parts());
-                observed.keys.keyed_hash(&canonical(parts.chain(replica)))
+                observed
+                    .keys
+                    .keyed_hash(&canonical(parts.chain(replica).chain(identity)))
             });
             (&params.inputs_digest, approved(&params.digest, values_hash))
         }
@@ -452,12 +461,25 @@ fn reviewed_digest(observation: &Observation) -> Option<String> {
 fn apply_params(observed: &Observed, digest: &str) -> Option<ApplyParams> {
     let observation = &observed.observation;
     let plan = observed.status.plan.as_ref()?;
+    let method = assess(observation).approvals.method;
+
+    // A refresh-only plan changes only the state. The gate demands PlanApprovals for any other plan of such a Workspace.
+    let mut identity = None;
+    if observed.workspace.spec.apply_identity.is_some() && plan.kind != PlanKind::Refresh {
+        // If the identity cannot be resolved, neither can the inputs, and the run reports why.
+        let resolution = observed
+            .resolution
+            .as_ref()
+            .filter(|_| method == ApprovalMethod::PlanApproval)?;
+        identity.clone_from(&resolution.apply_identity);
+    }
 
     Some(ApplyParams {
+        identity,
         digest: digest.to_owned(),
         inputs: inputs(observed)?,
         inputs_digest: plan.basis.inputs.clone(),
-        reviewed: assess(observation).approvals.method.is_reviewed() && observation.continues.is_empty(),
+        reviewed: method.is_reviewed() && observation.continues.is_empty(),
         planned_at: Some(plan.created_at.0),
     })
 }

@@ -96,6 +96,7 @@ pub(crate) fn pending() -> Observation {
         is_cancelled: false,
         has_cancelled_hold: false,
         unread_rejections: None,
+        contradiction: None,
         continues: Vec::new(),
         correction: Correction::Allowed,
         revision: None,

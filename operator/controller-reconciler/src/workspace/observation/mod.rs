@@ -11,6 +11,7 @@ use ashlar_api::{
     WorkspaceKey, plugin_command,
 };
 use ashlar_controller_model::{
+    reporting::contradiction::Contradiction,
     run::{request::RunKind, result::HeldLock},
     settings::inputs::InputError,
     states::state_conflict::Conflict,
@@ -119,6 +120,8 @@ pub(crate) struct Observation {
     /// approvals also cover the pending plan.
     pub(crate) continues: Vec<String>,
     pub(crate) correction: Correction,
+    /// Set if the apply identity has contradicted a plan, and no later plan has read anything else.
+    pub(crate) contradiction: Option<Contradiction>,
     /// Whether a cancellation has left a *hold*, which makes the cancelled changes need approval in later plans. A
     /// request for a plan ends such a hold.
     pub(crate) has_cancelled_hold: bool,

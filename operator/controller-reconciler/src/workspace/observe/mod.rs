@@ -17,6 +17,7 @@
 //! | `minimal_refresh` | Whether a plan may skip the refresh of some objects |
 //! | `holds` | The changes that need approval in every plan, for example after a rejection |
 //! | `continuation` | The approval of an interrupted apply, which covers its remaining changes |
+//! | `contradiction` | An apply identity that reads other values than the plan did |
 //! | `ordering` | `status.dependencies`, and the wait for dependencies with the same source |
 //! | `warnings`, `lossy_variables` | Mistakes in a spec that block nothing |
 //!
@@ -26,6 +27,7 @@ pub(super) mod annotations;
 mod backend;
 pub(super) mod comparison;
 pub(super) mod continuation;
+mod contradiction;
 pub(super) mod drift;
 pub(super) mod freshness;
 pub(super) mod holds;

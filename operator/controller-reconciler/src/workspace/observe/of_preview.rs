@@ -144,6 +144,7 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
         store_holds_at: None,
         unread_rejections: None,
         continues: Vec::new(),
+        contradiction: None,
         detects_drift: false,
         has_unplanned_dependencies: false,
         has_unreadable_outputs: false,

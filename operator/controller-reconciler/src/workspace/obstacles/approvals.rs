@@ -292,6 +292,9 @@ fn describe_progress(
             text += "a pending change has no known author, so an approver could be the author. The author is \
                      unknown after a deletion, an edit by automation, or a change to a source or referenced \
                      object";
+            if findings.authorship.counts_empty_plans {
+                text += ". With spec.applyIdentity, the same holds after an edit that planned no changes";
+            }
         } else {
             text += &format!("the annotation {AUTHOR} is not set, so an approver could be the author");
         }

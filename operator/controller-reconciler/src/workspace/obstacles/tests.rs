@@ -9,7 +9,10 @@ use ashlar_api::{
 };
 use ashlar_controller_model::{
     changes::change_set::parse,
-    reporting::time::status_time,
+    reporting::{
+        contradiction::{Contradiction, ContradictionKind},
+        time::status_time,
+    },
     run::result::HeldLock,
     settings::inputs::InputError,
     states::state_conflict::{Conflict, Divergence},
@@ -165,6 +168,8 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("conflict", Reason::StateConflict, Effect::Deny, |o| o.conflict = Some(Conflict { divergence: Divergence::OlderSerial, message: "It is older.".to_owned() }), |o| o.conflict = None),
     ("conflict", Reason::Unreadable, Effect::Deny, |o| o.conflict = Some(Conflict { divergence: Divergence::Missing, message: "It is missing.".to_owned() }), |o| o.conflict = None),
     ("cycle", Reason::DependencyCycle, Effect::Deny, |o| o.blocker = Some(Blocker::Cycle(vec![o.key.clone(); 2])), |o| o.blocker = None),
+    ("apply_identity", Reason::InvalidConfiguration, Effect::Deny, |o| o.findings.lacks_two_person_rule = true, |o| o.findings.lacks_two_person_rule = false),
+    ("apply_identity", Reason::ApplyIdentityMismatch, Effect::Deny, contradict, |o| o.requested = true),
     ("backoff", Reason::PlanFailed, Effect::Delay, |o| fail(o, Reason::PlanFailed), |o| o.requested = true),
     ("backoff", Reason::ApplyFailed, Effect::Delay, |o| fail(o, Reason::ApplyFailed), |o| o.now = later()),
     ("backoff", Reason::StateElsewhere, Effect::Deny, |o| fail(o, Reason::StateElsewhere), |o| o.inputs = Some(Ok("i2".to_owned()))),
@@ -231,6 +236,14 @@ fn fail(observed: &mut Observation, reason: Reason) {
         inputs: Some("i1".to_owned()),
         is_destroy_prevented: false,
         until: later(),
+    });
+}
+
+fn contradict(observed: &mut Observation) {
+    observed.contradiction = Some(Contradiction {
+        readings: String::new(),
+        kind: ContradictionKind::Objects,
+        names: "a.b".to_owned(),
     });
 }
 

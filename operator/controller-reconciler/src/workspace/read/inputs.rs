@@ -3,7 +3,8 @@
 //! Those objects can be deleted before the Workspace's destroy has run. A deleted Workspace therefore replaces missing
 //! objects with the *retained inputs*, which are copies that earlier reconciles stored.
 //!
-//! A Workspace with a ServiceAccount reads its references only as that account.
+//! A Workspace with a ServiceAccount reads its references only as that account, and those of its apply identity only as
+//! the apply account.
 
 use ashlar_api::{ALLOW_WORKSPACES, Workspace, WorkspaceSpec, shell_word};
 use ashlar_controller_model::{
@@ -16,6 +17,7 @@ use kube::{Api, Client};
 use crate::{
     cluster::{dependencies::Dependencies, watches::index::ObjectKey},
     resolve::{
+        apply_identity,
         objects::{ReadError, ReferencedObjects},
         outputs,
         provider_configs::{ConfigReader, SharedConfigs},
@@ -58,6 +60,11 @@ pub(crate) async fn read_objects(
         }
         _ => read?,
     };
+
+    if let Some(block) = &spec.apply_identity {
+        let read = apply_identity::read(client, &options.service_accounts, namespace, block);
+        objects.of_apply_identity = Some(Box::new(Box::pin(read).await?));
+    }
 
     if let Some(dependencies) = dependencies
         && spec.output_refs().next().is_some()

@@ -480,9 +480,19 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     objects.extend(spec.dependencies(namespace).iter().map(dependencies::watch_key));
 
     if let Some(outputs) = &spec.outputs {
-        let config_map = |name| ObjectKey::new("ConfigMap", namespace, name);
-        objects.extend(outputs.secret_ref.iter().map(|target| secret(&target.name)));
-        objects.extend(outputs.config_map_ref.iter().map(|map| config_map(&map.name)));
+        let output = |kind, name| ObjectKey::new(kind, outputs.namespace_or(namespace), name);
+        objects.extend(
+            outputs
+                .secret_ref
+                .iter()
+                .map(|target| output("Secret", &target.name)),
+        );
+        objects.extend(
+            outputs
+                .config_map_ref
+                .iter()
+                .map(|map| output("ConfigMap", &map.name)),
+        );
     }
 
     // Watch the state: restoring, migrating or adopting it unblocks the Workspace, or invalidates its first plan.
@@ -501,7 +511,8 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     // Watch the policies even without a pending plan if the Workspace has obstacles, because the status then also lists
     // the freezes and windows of those policies.
     let has_obstacles = workspace.status.iter().any(|status| !status.obstacles.is_empty());
-    if has_obstacles || pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {
+    let needs_policies = spec.approval.require.is_some() || spec.apply_identity.is_some();
+    if has_obstacles || pending_plan(workspace, None).is_some() || needs_policies {
         objects.extend([policies::policy_key(), policies::namespace_key(namespace)]);
     }
     if has_decisions(workspace, None) {

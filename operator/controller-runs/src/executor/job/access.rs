@@ -64,15 +64,17 @@ where
         .await
 }
 
-/// A token that is valid for a run with this timeout, and only while `secret` exists.
+/// A token of `account` that is valid for a run with this timeout, and only while `secret` exists.
 pub(super) async fn token(
     client: &Client,
-    namespace: &str,
+    account: &str,
+    audience: Option<String>,
     secret: &Secret,
     timeout: Duration,
 ) -> kube::Result<String> {
     let request = TokenRequest {
         spec: Some(TokenRequestSpec {
+            audiences: audience.map(|audience| vec![audience]),
             expiration_seconds: (timeout + TOKEN_MARGIN).as_secs().try_into().ok(),
             bound_object_ref: Some(BoundObjectReference {
                 api_version: Some("v1".to_owned()),
@@ -85,9 +87,10 @@ pub(super) async fn token(
         ..TokenRequest::default()
     };
 
+    let namespace = secret.metadata.namespace.as_deref().unwrap_or_default();
     let api = Api::<ServiceAccount>::namespaced(client.clone(), namespace);
     let issued = api
-        .create_token_request(STORAGE_ACCOUNT, &post_params(), &request)
+        .create_token_request(account, &post_params(), &request)
         .await?;
     Ok(issued.status.and_then(|status| status.token).unwrap_or_default())
 }

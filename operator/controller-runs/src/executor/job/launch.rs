@@ -35,7 +35,7 @@ use kube::{
 };
 
 use super::{
-    JobExecutor, JobSettings, access,
+    JobExecutor, JobSettings, access, apply_identity,
     manifest::{self, JobIdentity},
     quota::Shortage,
 };
@@ -203,6 +203,10 @@ impl JobExecutor {
         let mut entries = self.credentials(launch, &secret, request.timeout).await?;
         entries.insert(key::REQUEST.to_owned(), job::encode(&payload));
         entries.insert(key::WORKSPACE_KEYS.to_owned(), job::encode(keys));
+        if request.apply_identity().is_some() {
+            let tokens = apply_identity::ordinary_tokens(&self.client, request, &secret).await?;
+            entries.insert(key::ORDINARY_TOKENS.to_owned(), job::encode(&tokens));
+        }
         match &assignment {
             Some(assignment) => {
                 entries.insert(key::ASSIGNMENT.to_owned(), job::encode(assignment));
@@ -222,7 +226,11 @@ impl JobExecutor {
                 label: (WORKSPACE_LABEL, request.info.workspace.uid.clone()),
                 secret: owner,
             };
-            self.create_job(&launch.job(&identity)?, &secret).await?;
+            let mut manifest = launch.job(&identity)?;
+            if request.apply_identity().is_some() {
+                apply_identity::pin(&mut manifest, &secret);
+            }
+            self.create_job(&manifest, &secret).await?;
         }
         Ok(())
     }
@@ -235,7 +243,7 @@ impl JobExecutor {
         secret: &Secret,
         duration: Duration,
     ) -> kube::Result<BTreeMap<String, ByteString>> {
-        let token = access::token(&self.client, launch.namespace(), secret, duration).await?;
+        let token = access::token(&self.client, job::STORAGE_ACCOUNT, None, secret, duration).await?;
         let config = kubeconfig(
             &launch.settings.cluster,
             launch.namespace(),

@@ -8,7 +8,7 @@ use ashlar_controller_model::{
         job::{STORAGE_ACCOUNT, key, token_file, variable},
         request::RunRequest,
     },
-    settings::credentials::FileContent,
+    settings::{credentials::FileContent, inputs::RunInputs},
 };
 use k8s_openapi::{
     ByteString,
@@ -94,7 +94,10 @@ pub(super) fn job(
 
     let pod = &mut template["spec"];
     pod["restartPolicy"] = json!("Never");
-    let account = request.settings.service_account.as_deref();
+    let account = match request.apply_identity() {
+        Some(identity) => Some(&*identity.account),
+        None => request.settings.service_account.as_deref(),
+    };
     pod["serviceAccountName"] = json!(account.unwrap_or(STORAGE_ACCOUNT));
     pod["automountServiceAccountToken"] = json!(false);
     // Kubernetes would otherwise set environment variables for each Service of the namespace, and a Service with a
@@ -203,18 +206,26 @@ fn schedule(pod: &mut Value, execution: &Execution) {
     }
 }
 
-/// The tokens to project: those for credential files, and a default token for the run's own API requests.
-fn token_sources(request: &RunRequest) -> Vec<Value> {
-    let files = request.inputs().into_iter().flat_map(|inputs| inputs.all_files());
+/// The tokens for the credential files in `inputs`, and a default token for the run's own API requests, by file name.
+pub(super) fn tokens(inputs: Option<&RunInputs>) -> BTreeMap<String, ServiceAccountToken> {
+    let files = inputs.into_iter().flat_map(|inputs| inputs.all_files());
     let requested = files.filter_map(|file| match &file.content {
         FileContent::Token { settings, .. } => Some(settings.clone()),
         _ => None,
     });
 
-    let tokens: BTreeMap<_, _> = requested
+    requested
         .chain([ServiceAccountToken::default()])
         .map(|token| (token_file(&token), token))
-        .collect();
+        .collect()
+}
+
+/// The tokens of the Pod's ServiceAccount to project.
+fn token_sources(request: &RunRequest) -> Vec<Value> {
+    let tokens = match (request.apply_identity(), request.inputs()) {
+        (Some(identity), Some(ordinary)) => tokens(Some(&identity.merge(ordinary))),
+        (_, inputs) => tokens(inputs),
+    };
 
     let source = |(path, token): (String, ServiceAccountToken)| {
         json!({

@@ -17,12 +17,14 @@
 //! | `reusable_secret`, `isolation` | Read and close reusable Jobs, and remember the Workspaces that must not use one |
 //! | `quota` | Queues the runs whose Pods a ResourceQuota has rejected |
 //! | `access` | Grants a Job access to states and plans |
+//! | `apply_identity` | Prepares the Job of an apply that has its own ServiceAccount |
 //! | `manifest`, `resources` | Build the Job, and select its container's requests and limits |
 //! | `observe`, `progress` | Read a run's Secret and Pods, and derive its state from them |
 //! | `shared_outputs` | Answers a Job's query for the outputs of another Workspace |
 //! | [`objects`], [`diagnosis`] | Read a Job's Pods and explain their failures, also for the Jobs of checks |
 
 mod access;
+mod apply_identity;
 pub mod diagnosis;
 mod isolation;
 pub(super) mod launch;

@@ -5,22 +5,26 @@
 
 use ashlar_api::Reason;
 use ashlar_controller_model::{
-    reporting::message::join_truncated,
-    run::{request::ApplyParams, result::RunError},
+    reporting::{contradiction::ContradictionKind, message::join_truncated},
+    run::result::RunError,
     settings::inputs::RunInputs,
 };
 use ashlar_plan::Plan;
 use ashlar_runner::{Extensions, ReadAgainRequest, Settings, find_missing_objects, until_stopped};
 
-use super::outcome::UNUSED;
-use crate::run::context::session::RunSession;
+use super::{
+    identity::{Reviewed, attribute},
+    outcome::{UNUSED, changed_settings},
+    preflight::DestinationCheck,
+};
 
 const MAX_LIST_BYTES: usize = 300;
 
 /// What the second read needs. It runs with the settings of the apply.
 pub(super) struct SecondRead<'a> {
-    pub(super) session: &'a RunSession,
-    pub(super) params: &'a ApplyParams,
+    pub(super) reviewed: Reviewed<'a>,
+    /// Compares the providers' settings with the plan before they are used.
+    pub(super) check: Option<DestinationCheck<'a>>,
     pub(super) inputs: &'a RunInputs,
     pub(super) settings: &'a Settings,
     pub(super) request: ReadAgainRequest<'a>,
@@ -36,18 +40,28 @@ pub(super) fn has_any(plan: &Plan) -> bool {
 }
 
 impl SecondRead<'_> {
-    /// Fails unless the objects that `plan` did not find are still missing.
-    pub(super) async fn confirm(self, plan: &Plan) -> Result<(), RunError> {
+    /// Fails unless the objects that the plan did not find are still missing.
+    pub(super) async fn confirm(self) -> Result<(), RunError> {
+        let Reviewed {
+            session,
+            params,
+            plan,
+            ..
+        } = self.reviewed;
         let failed = |cause: &str| RunError::failed(Reason::ApplyFailed, format!("{UNUSED}\n{cause}"));
 
+        let extensions = match &self.check {
+            Some(check) => self.extensions.with_preflight(check),
+            None => self.extensions,
+        };
         let work = Box::pin(find_missing_objects(
             self.settings,
             plan,
             self.request,
-            self.extensions,
+            extensions,
         ));
-        let work = until_stopped(&self.session.handle.stop, work);
-        let outcome = tokio::time::timeout(self.session.timeout, work)
+        let work = until_stopped(&session.handle.stop, work);
+        let outcome = tokio::time::timeout(session.timeout, work)
             .await
             .map_err(|_| failed("The missing objects could not be read again within spec.timeout."))?
             .ok_or_else(|| {
@@ -55,16 +69,27 @@ impl SecondRead<'_> {
             })?;
 
         let redactor = self.inputs.redactor.with_engine(outcome.redact);
+        if let Some(error) = self
+            .check
+            .as_ref()
+            .and_then(|check| changed_settings(self.reviewed, check, &redactor))
+        {
+            return Err(error);
+        }
         match outcome.reading {
-            None => Err(failed(&redactor.errors(&outcome.diags, &outcome.sources))),
+            None => Err(failed(&attribute(
+                params,
+                redactor.errors(&outcome.diags, &outcome.sources),
+            ))),
             Some(found) if found.is_empty() => Ok(()),
-            Some(found) => Err(RunError::Superseded {
-                digest: self.params.digest.clone(),
-                message: redactor.redact(&format!(
-                    "These objects were missing when the plan was created, but exist now: {}.",
-                    join_truncated(&found, ", ", MAX_LIST_BYTES)
-                )),
-            }),
+            Some(found) => {
+                let names = redactor.redact(&join_truncated(&found, ", ", MAX_LIST_BYTES));
+                let message =
+                    format!("These objects were missing when the plan was created, but exist now: {names}.");
+                Err(self
+                    .reviewed
+                    .contradicted(ContradictionKind::Objects, names, message))
+            }
         }
     }
 }

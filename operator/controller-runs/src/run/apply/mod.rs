@@ -15,6 +15,7 @@
 //! |---|---|
 //! | `admission` | Waits for the sidecars and the queue |
 //! | `verify` | Checks the stored plan, the backend and the replica |
+//! | `identity` | Reports the failures that `spec.applyIdentity` may have caused |
 //! | `missing_objects` | Reads the missing objects again |
 //! | `preflight` | Compares the providers' settings with the plan, and consumes the approval |
 //! | `deadline` | Enforces `spec.timeout` |
@@ -22,6 +23,7 @@
 
 mod admission;
 mod deadline;
+mod identity;
 mod missing_objects;
 mod outcome;
 mod preflight;
@@ -55,6 +57,7 @@ use tokio::sync::Notify;
 use self::{
     admission::{admit, reserve_sidecars},
     deadline::{abort_when_overdue, stop_after},
+    identity::Reviewed,
     missing_objects::SecondRead,
     outcome::{Applied, conclude, not_begun},
     preflight::{ApplyStart, DestinationCheck},
@@ -172,7 +175,9 @@ async fn apply(
     // Fail if the resources may be tracked in another state. A plan that was created in `PlanOnly` mode has skipped
     // this check.
     elsewhere::check_plan(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
-    let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
+    let ordinary = require_inputs(&params.inputs, Reason::ApplyFailed)?;
+    let merged = params.identity.as_ref().map(|identity| identity.merge(ordinary));
+    let inputs = merged.as_ref().unwrap_or(ordinary);
     let ephemeral = ephemeral_values(params, inputs, &plan, &bundle)?;
 
     // `written` is `None` only for a plan in the first storage format, which named its working directory differently.
@@ -182,7 +187,15 @@ async fn apply(
     };
     let files = Snapshot::of(&bundle).with(written.unwrap_or_default());
     let workdir = session.workdir(&workdir_name, &files, Reason::ApplyFailed)?;
-    let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
+    let credentials = match &merged {
+        Some(merged) => session.apply_credentials(merged).await?,
+        None => session.credentials(ordinary, Reason::ApplyFailed).await?,
+    };
+    // No approval covers the replica's settings, so it never gets the apply identity.
+    let replica_credentials = match (&merged, &session.settings.replica) {
+        (Some(_), Some(_)) => Some(session.credentials(ordinary, Reason::ApplyFailed).await?),
+        _ => None,
+    };
 
     renewal::retire_before_apply(session, params);
     let mut settings = session.runner_settings(inputs, &workdir, &credentials);
@@ -200,25 +213,12 @@ async fn apply(
     let extensions = Extensions::default()
         .with_secrets(&secrets)
         .with_public_env(&public_env);
-    if missing_objects::has_any(&plan) {
-        let hooks = RunHooks::new(&notes.preserved);
-        let second_read = SecondRead {
-            session,
-            params,
-            inputs,
-            settings: &settings,
-            request: ReadAgainRequest {
-                data_sources: &[],
-                inputs: ephemeral.clone(),
-                env: credentials.env(inputs),
-                folder: workdir.root(&bundle),
-                confines: Some(workdir.path().to_owned()),
-                held: bundle.directory_paths(),
-            },
-            extensions: extensions.with_hooks(&hooks),
-        };
-        run_blocking(second_read.confirm(&plan))?;
-    }
+    let reviewed = Reviewed {
+        session,
+        params,
+        plan: &plan,
+        bound: notes.destinations.as_ref(),
+    };
 
     let handle = &session.handle;
     let operations = plan.changes.iter().map(operation_count);
@@ -246,11 +246,40 @@ async fn apply(
         attempt,
         record: &record,
     };
-    let hooks = RunHooks::new(&notes.preserved);
-    let check = notes
-        .destinations
+    let replaced = params
+        .identity
         .as_ref()
-        .map(|reviewed| DestinationCheck::new(&start, reviewed, &hooks));
+        .map(|identity| identity.replaced_values(ordinary));
+    let replaced = replaced.unwrap_or_default();
+    let check_with = |hooks| {
+        reviewed
+            .bound
+            .map(|bound| DestinationCheck::new(&start, bound, hooks, &replaced))
+    };
+
+    let read_hooks = RunHooks::new(&notes.preserved);
+    if missing_objects::has_any(&plan) {
+        let second_read = SecondRead {
+            reviewed,
+            check: check_with(&read_hooks),
+            inputs,
+            settings: &settings,
+            request: ReadAgainRequest {
+                data_sources: &[],
+                inputs: ephemeral.clone(),
+                env: credentials.env(inputs),
+                folder: workdir.root(&bundle),
+                confines: Some(workdir.path().to_owned()),
+                held: bundle.directory_paths(),
+            },
+            // The arguments that select the plan's role would not work with the apply identity.
+            extensions: extensions.with_hooks(&read_hooks).with_applying(merged.is_some()),
+        };
+        run_blocking(second_read.confirm())?;
+    }
+
+    let hooks = RunHooks::new(&notes.preserved);
+    let check = check_with(&hooks);
     // `begin` consumes the approval. Normally the engine calls it through `check`, after verifying that the providers
     // use the same hosts and accounts as in the reviewed plan. A plan from an earlier release does not record these
     // destinations, so it has no `check`, and `begin` is called here.
@@ -277,6 +306,7 @@ async fn apply(
         store: &locked.store,
         guard: &guard,
         record: &record,
+        hides_reads: merged.is_some(),
     };
     let request = ApplyRequest {
         plan: &[],
@@ -304,7 +334,8 @@ async fn apply(
             error = abort_when_overdue(&handle.stop) => Err(error),
         }
     });
-    let (mut outcome, replica_report) = match Replica::open(session, &bundle, inputs, &credentials) {
+    let replica_credentials = replica_credentials.as_ref().unwrap_or(&credentials);
+    let (mut outcome, replica_report) = match Replica::open(session, &bundle, ordinary, replica_credentials) {
         Some(Ok(replica)) => {
             let (outcome, replicated) = run_blocking(replica.follow(&locked.store, &saved, work));
             (outcome, Some(replicated))
@@ -318,7 +349,7 @@ async fn apply(
     if let Some(check) = &check
         && !check.has_begun()
     {
-        return Err(not_begun(session, params, check, outcome?, inputs));
+        return Err(not_begun(reviewed, check, outcome?, inputs));
     }
     if let Ok(outcome) = &mut outcome {
         let directory = AppliedDirectory {
@@ -330,7 +361,7 @@ async fn apply(
         };
         kept_files::keep(session, &locked.store, directory, &inputs.redactor, outcome).await;
     }
-    conclude(session, &locked.stored, outcome?, inputs, &guard)
+    conclude(session, params, &locked.stored, outcome?, inputs, &guard)
 }
 
 /// The current values of the plan's ephemeral variables, which are not stored with it.

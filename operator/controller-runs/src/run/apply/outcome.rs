@@ -2,6 +2,7 @@
 
 use ashlar_api::{OutputStatus, Reason};
 use ashlar_controller_model::{
+    reporting::{contradiction::ContradictionKind, message::Redactor},
     run::{request::ApplyParams, result::RunError},
     settings::inputs::RunInputs,
 };
@@ -9,10 +10,13 @@ use ashlar_runner::{ApplyOutcome, is_limit_error};
 use ashlar_store::Recovered;
 use jiff::SignedDuration;
 
-use super::preflight::DestinationCheck;
+use super::{
+    identity::{Reviewed, attribute},
+    preflight::{DestinationCheck, describe_changes},
+};
 use crate::run::{
     backend_warning::without_migration_advice, context::session::RunSession, output_guard::OutputGuard,
-    outputs,
+    outputs, stored::bound_arguments::list,
 };
 
 /// Begins the message of an apply that has failed before its first change.
@@ -25,20 +29,29 @@ pub(super) struct Applied {
     pub(super) summary: String,
 }
 
+/// The error of an apply that has not begun, if `check` has found settings that differ from the plan.
+pub(super) fn changed_settings(
+    reviewed: Reviewed<'_>,
+    check: &DestinationCheck<'_>,
+    redactor: &Redactor,
+) -> Option<RunError> {
+    let changed = check.changed();
+    let message = redactor.redact(&describe_changes(&changed)?);
+    let names = redactor.redact(&list(&changed));
+    Some(reviewed.contradicted(ContradictionKind::Arguments, names, message))
+}
+
 /// Why an apply ended before it consumed its approval. The plan remains pending, unless it is outdated.
 pub(super) fn not_begun(
-    session: &RunSession,
-    params: &ApplyParams,
+    reviewed: Reviewed<'_>,
     check: &DestinationCheck<'_>,
     outcome: ApplyOutcome,
     inputs: &RunInputs,
 ) -> RunError {
+    let Reviewed { session, params, .. } = reviewed;
     let redactor = inputs.redactor.with_engine(outcome.redact);
-    if let Some(message) = check.refusal() {
-        return RunError::Superseded {
-            digest: params.digest.clone(),
-            message: redactor.redact(&message),
-        };
+    if let Some(error) = changed_settings(reviewed, check, &redactor) {
+        return error;
     }
 
     if let Some(problem) = check.storage_problem() {
@@ -52,7 +65,7 @@ pub(super) fn not_begun(
     let cause = if handle.timed_out() {
         "The providers were not ready within spec.timeout.".to_owned()
     } else if diags.has_errors() && !handle.stop.is_set() {
-        redactor.errors(&diags, &outcome.sources)
+        attribute(params, redactor.errors(&diags, &outcome.sources))
     } else {
         return RunError::Cancelled("The apply was stopped before it changed anything.".to_owned());
     };
@@ -67,6 +80,7 @@ pub(super) fn not_begun(
 /// Converts the engine's outcome of an apply that has begun into the result of the run.
 pub(super) fn conclude(
     session: &RunSession,
+    params: &ApplyParams,
     before: &Recovered,
     outcome: ApplyOutcome,
     inputs: &RunInputs,
@@ -80,7 +94,7 @@ pub(super) fn conclude(
 
     // A failure to save the state is one of these errors.
     if diags.has_errors() {
-        let errors = redactor.errors(&diags, &outcome.sources);
+        let errors = attribute(params, redactor.errors(&diags, &outcome.sources));
         let message = match stop_cause {
             Some(cause) => format!("{cause}\n{errors}"),
             None => errors,

@@ -56,6 +56,8 @@ pub(super) struct DestinationCheck<'a> {
     start: &'a ApplyStart<'a>,
     reviewed: &'a BoundDestinations,
     hooks: &'a RunHooks<'a>,
+    /// The values that the apply identity replaces, and its own; see `BoundDestinations::contradictions`.
+    replaced: &'a [(String, String)],
     has_begun: AtomicBool,
     /// The names of the settings that differ from the plan.
     changed: Mutex<BTreeSet<String>>,
@@ -68,11 +70,13 @@ impl<'a> DestinationCheck<'a> {
         start: &'a ApplyStart<'a>,
         reviewed: &'a BoundDestinations,
         hooks: &'a RunHooks<'a>,
+        replaced: &'a [(String, String)],
     ) -> Self {
         Self {
             start,
             reviewed,
             hooks,
+            replaced,
             has_begun: AtomicBool::new(false),
             changed: Mutex::default(),
             storage_problem: OnceLock::new(),
@@ -87,23 +91,26 @@ impl<'a> DestinationCheck<'a> {
         self.storage_problem.get()
     }
 
-    /// Explains which arguments stopped the apply, if any did.
-    pub(super) fn refusal(&self) -> Option<String> {
+    /// The names of the arguments that have stopped the apply.
+    pub(super) fn changed(&self) -> BTreeSet<String> {
         self.compare(BlockArguments::new())
     }
 
     /// Compares `blocks`, and the data sources and ephemeral resources that were read since the last call, with the
     /// plan.
     ///
-    /// The result describes all differences so far, including those of earlier calls. After the first difference, every
+    /// The result names all differences so far, including those of earlier calls. After the first difference, every
     /// call therefore reports one, and no further provider is used.
-    fn compare(&self, blocks: BlockArguments) -> Option<String> {
+    fn compare(&self, blocks: BlockArguments) -> BTreeSet<String> {
         let keys = &self.start.session.env.keys;
         let mut changed = self.changed.lock();
         for (block, arguments) in self.hooks.take_reads().into_iter().chain(blocks) {
-            changed.extend(self.reviewed.contradictions(&block, &arguments, keys));
+            changed.extend(
+                self.reviewed
+                    .contradictions(&block, &arguments, self.replaced, keys),
+            );
         }
-        describe_changes(&changed)
+        changed.clone()
     }
 
     fn verify_storage(&self) -> Result<(), Diags> {
@@ -116,7 +123,7 @@ impl<'a> DestinationCheck<'a> {
     }
 
     fn verify(&self, blocks: BlockArguments) -> Result<(), Diags> {
-        let Some(description) = self.compare(blocks) else {
+        let Some(description) = describe_changes(&self.compare(blocks)) else {
             return Ok(());
         };
         let detail = format!("{description} The provider was not used, and its changes need a new plan.");

@@ -63,6 +63,19 @@ pub(super) async fn load_verified(
         }
     }
 
+    // The reconciler has compared the inputs too, but has relied on what the plan's Pod reported about them.
+    if let (Some(_), Ok(inputs)) = (&params.identity, params.inputs.get()) {
+        let current = session.binding(inputs, &stored.plan);
+        if !coverage
+            .binding
+            .is_some_and(|planned| planned.starts_with(&current))
+        {
+            return Err(superseded(
+                "A setting of the apply changed after the plan was created.",
+            ));
+        }
+    }
+
     if !params.reviewed && !state.uncertain.is_empty() {
         return Err(superseded(
             "An earlier run left changes whose outcome is unknown.",

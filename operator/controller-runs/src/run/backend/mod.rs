@@ -49,6 +49,8 @@ pub(super) struct ExternalState {
     workspace: String,
     access: BackendAccess,
     redactor: Redactor,
+    /// Says which identity is used, if the Workspace has two.
+    identity_note: Option<String>,
 }
 
 /// Where the state is stored, by the protocol that reaches it.
@@ -134,6 +136,7 @@ impl ExternalState {
             workspace,
             access,
             redactor,
+            identity_note: session.ordinary_identity_note(inputs, "The request"),
         })
     }
 
@@ -245,7 +248,11 @@ impl ExternalState {
     }
 
     fn failure(&self, action: &str, error: BackendError) -> BackendError {
-        error.for_status(&format!("Failed to {action} {}.", self.location), &self.redactor)
+        let mut summary = format!("Failed to {action} {}.", self.location);
+        if let Some(note) = &self.identity_note {
+            summary = format!("{summary} {note}");
+        }
+        error.for_status(&summary, &self.redactor)
     }
 }
 

@@ -46,7 +46,7 @@ pub struct SharedResources {
     pub client: Client,
     /// May answer reads from a cache, which reflects the writes made through `client`. A Job has no cache.
     pub cached_client: Client,
-    /// In a Job, the client that acts as the Pod's ServiceAccount. `None` in the operator, which impersonates the
+    /// In a Job, the client that acts as `spec.serviceAccountName`. `None` in the operator, which impersonates the
     /// Workspace's ServiceAccount instead.
     pub account_client: Option<Client>,
     /// The directory of the files that mark plans in progress (`RunMarker`). It survives a restart of the container.
@@ -68,6 +68,8 @@ pub struct SharedResources {
     pub sharing: Option<Sharing>,
     pub fetcher: SharedFetcher,
     pub credentials: CredentialStore,
+    /// The store with the tokens of `spec.applyIdentity`. Only the Job of an apply with that identity has one.
+    pub apply_credentials: Option<CredentialStore>,
     pub active_runs: ActiveRuns,
     /// Stops a preview if another run needs its memory or its working directory.
     pub precedence: crate::run::precedence::Precedence,

@@ -8,7 +8,7 @@ use std::{
 use ashlar_api::{ChangeSet, ProgressStatus};
 use ashlar_controller_model::{
     changes::change_set::{self, CREATE, DELETE, INVOKE, UPDATE},
-    reporting::message::Redactor,
+    reporting::{contradiction::Contradiction, message::Redactor},
     run::{
         measurements::Measurements,
         request::{RunInfo, RunKind},
@@ -65,6 +65,7 @@ struct Inner {
     reported_lines: usize,
     completed: ChangeSet,
     is_destroy_prevented: bool,
+    contradiction: Option<Contradiction>,
 }
 
 impl RunHandle {
@@ -114,6 +115,14 @@ impl RunHandle {
 
     pub(in crate::run) fn is_destroy_prevented(&self) -> bool {
         self.inner.lock().is_destroy_prevented
+    }
+
+    pub(in crate::run) fn note_contradiction(&self, contradiction: Contradiction) {
+        self.inner.lock().contradiction = Some(contradiction);
+    }
+
+    pub(in crate::run) fn contradiction(&self) -> Option<Contradiction> {
+        self.inner.lock().contradiction.clone()
     }
 
     pub(in crate::run) fn note_admitted(&self) {

@@ -228,6 +228,28 @@ impl RunSession {
         written.map_err(|error| RunError::failed(on_error, error.to_string()))
     }
 
+    /// Writes the credential files for the providers of an apply that has an apply identity.
+    pub(in crate::run) async fn apply_credentials(
+        &self,
+        merged: &RunInputs,
+    ) -> Result<Credentials, RunError> {
+        let Some(store) = &self.env.shared.apply_credentials else {
+            let message = "An apply with spec.applyIdentity needs a Job of its own.";
+            return Err(RunError::failed(Reason::JobFailed, message));
+        };
+        let written = store.write(self.client(), &self.workspace, None, merged).await;
+        written.map_err(|error| RunError::failed(Reason::ApplyFailed, error.to_string()))
+    }
+
+    /// If the Workspace has two identities, a sentence which says that `step` has used the ordinary one.
+    pub(in crate::run) fn ordinary_identity_note(&self, inputs: &RunInputs, step: &str) -> Option<String> {
+        inputs.apply_identity.as_ref()?;
+        let account = self.settings.service_account.as_ref()?;
+        Some(format!(
+            "{step} used the identity of spec.serviceAccountName, {account}."
+        ))
+    }
+
     /// The name of the Workspace that the state records as its owner, if that is not this Workspace. Such an owner was
     /// deleted without releasing the state.
     pub(in crate::run) fn former_owner<'a>(&self, stored: &'a ashlar_store::Recovered) -> Option<&'a str> {

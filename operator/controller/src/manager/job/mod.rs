@@ -5,11 +5,13 @@
 //! | `worker` | the Job | Executes one run, in either kind of Job |
 //! | `mailbox` | the Job | Reads the commands from a run's Secret, and writes the reports to it |
 //! | `reusable`, `lifetime` | the Job | Take the runs that are assigned to a reusable Job, and decide when it ends |
+//! | `apply_identity` | the Job | Verifies the Secret of an apply that has its own ServiceAccount |
 //! | `provider_cache` | the Job | Connects to the operator's provider cache |
 //! | `storage` | the Job | Reads the Pod's limits for ephemeral storage |
 //! | `settings` | the operator | The settings that a Job inherits |
 //! | `orphans` | the operator | Cleans up the Jobs that no Workspace uses |
 
+mod apply_identity;
 mod lifetime;
 mod mailbox;
 pub(super) mod orphans;
@@ -37,8 +39,17 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
     #[cfg(target_os = "linux")]
     rustix::process::set_dumpable_behavior(rustix::process::DumpableBehavior::NotDumpable)?;
 
+    let pin = args
+        .jobs
+        .job_pin
+        .as_deref()
+        .map(apply_identity::verify_settings)
+        .transpose()?;
     let (name, uid) = (required(variable::SECRET)?, required(variable::SECRET_UID)?);
     let mailbox = Mailbox::open(&required(variable::KUBECONFIG)?, &name, &uid).await?;
+    if let Some(pin) = &pin {
+        apply_identity::verify_request(pin, &mailbox).await?;
+    }
 
     // The operator's volumes exist here only if the administrator has mounted them in Jobs too.
     args.writable.retain(|directory| directory.exists());

@@ -9,6 +9,7 @@ use std::{
 };
 
 use anyhow::{Context as _, ensure};
+use ashlar_controller_reconciler::resolve::execution::JobMode;
 use ashlar_controller_runs::executor::job::{JobSettings, Setting};
 use k8s_openapi::api::core::v1::PodTemplateSpec;
 use serde_json::Value;
@@ -74,6 +75,21 @@ pub(in crate::manager) fn source(
             files,
         }
     }))
+}
+
+/// Whether no provider starts without Landlock. Jobs do not inherit `--require-fence`, so their template must set it.
+pub(in crate::manager) fn requires_landlock(args: &OperatorArgs) -> bool {
+    let template = args.jobs.job_template.as_deref().unwrap_or_default();
+    let template: Value = serde_json::from_str(template).unwrap_or_default();
+    let mut variables = template["spec"]["containers"][0]["env"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    // Of several variables with one name, the last one counts.
+    let setting = variables.rfind(|variable| variable["name"] == "ASHLAR_REQUIRE_FENCE");
+
+    let is_required_in_jobs = setting.is_some_and(|variable| variable["value"] == "true");
+    is_required_in_jobs && (args.require_fence || args.jobs.jobs == JobMode::Required)
 }
 
 /// The files to mount in a Job, by directory and name. Unreadable files and empty directories are omitted.
@@ -216,4 +232,41 @@ fn secret_settings(args: &OperatorArgs) -> Vec<Setting> {
 fn join(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
     let texts: Vec<_> = items.into_iter().map(|item| item.to_string()).collect();
     texts.join(separator)
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+    use serde_json::json;
+
+    use super::*;
+
+    #[derive(Parser)]
+    struct CommandLine {
+        #[command(flatten)]
+        args: OperatorArgs,
+    }
+
+    #[test]
+    fn landlock_is_required_only_if_jobs_and_the_operator_agree() {
+        for (values, flags, is_required) in [
+            (&["true"][..], "--jobs=required", true),
+            (&["true"], "--jobs=optional --require-fence", true),
+            (&["true"], "--jobs=optional", false),
+            (&["true", "false"], "--jobs=required", false),
+            (&[], "--jobs=required --require-fence", false),
+        ] {
+            let env = Vec::from_iter(
+                values
+                    .iter()
+                    .map(|value| json!({"name": "ASHLAR_REQUIRE_FENCE", "value": value})),
+            );
+            let template = format!(
+                "--job-template={}",
+                json!({"spec": {"containers": [{"env": env}]}})
+            );
+            let line = CommandLine::parse_from(["run", &template].into_iter().chain(flags.split(' ')));
+            assert_eq!(requires_landlock(&line.args), is_required, "{values:?} {flags}");
+        }
+    }
 }

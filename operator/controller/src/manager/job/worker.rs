@@ -2,7 +2,6 @@
 
 use std::{
     future::pending,
-    path::{Path, PathBuf},
     sync::{Arc, OnceLock},
     time::Duration,
 };
@@ -11,7 +10,7 @@ use ashlar_api::ServiceAccountToken;
 use ashlar_controller_model::{
     kubernetes::kubeconfig::{cluster_entry, kubeconfig},
     run::{
-        job::{JobReport, JobStop, token_file, variable},
+        job::{self, JobReport, JobStop, key, token_file, variable},
         request::RunRequest,
     },
 };
@@ -22,7 +21,7 @@ use ashlar_controller_runs::{
     },
     run::{
         context::env::{JobResources, SharedResources},
-        inputs::credentials::CredentialStore,
+        inputs::credentials::{CredentialStore, TokenSource},
         queue::FairQueue,
     },
 };
@@ -65,9 +64,20 @@ impl Worker {
         spans: Option<Sender<TraceSpan>>,
         shutdown: watch::Receiver<bool>,
     ) -> anyhow::Result<Self> {
-        let tokens = PathBuf::from(required(variable::TOKENS)?);
-        let credentials = CredentialStore::new(work.credentials.clone(), &own.config, Some(tokens.clone()))
-            .with_owner(args.processes.bounds().user);
+        let store = |tokens| {
+            CredentialStore::new(work.credentials.clone(), &own.config, tokens)
+                .with_owner(args.processes.bounds().user)
+        };
+        let projected = TokenSource::Projected(required(variable::TOKENS)?.into());
+        // Only a Pod that has verified its Secret uses its own account as an apply identity.
+        let (tokens, apply_tokens) = match args.jobs.job_pin {
+            Some(_) => {
+                let ordinary = job::decode(&own.secret, key::ORDINARY_TOKENS).unwrap_or_default();
+                (TokenSource::Given(ordinary), Some(projected))
+            }
+            None => (projected, None),
+        };
+        let credentials = store(tokens.clone());
         let presence = Presence::of_job(&own.secret.name_any());
         // Unlike the operator, a Job has no cache of API objects, so the plain client takes the cached one's place.
         let mut resources = LocalSettings::new(&args, work)?.into_resources(
@@ -77,6 +87,7 @@ impl Worker {
             credentials,
         );
         resources.account_client = account_client(own, &tokens).await?;
+        resources.apply_credentials = apply_tokens.map(store);
 
         // In a Job, `local-exec` runs without the sandbox, because the Pod provides the isolation. Only an apply runs
         // provisioners, and an apply never shares its Pod.
@@ -154,18 +165,18 @@ impl Worker {
     }
 }
 
-/// The client that acts as the Workspace's ServiceAccount. The Pod runs as that account, so it needs no impersonation.
+/// The client that acts as `spec.serviceAccountName`. The Pod has a token of that account, so it needs no impersonation.
 /// Returns `None` if the Pod has no token, because its Workspaces name no ServiceAccount.
-async fn account_client(own: &Mailbox, tokens: &Path) -> anyhow::Result<Option<Client>> {
-    let token = tokens.join(token_file(&ServiceAccountToken::default()));
-    if !token.exists() {
-        return Ok(None);
-    }
+async fn account_client(own: &Mailbox, tokens: &TokenSource) -> anyhow::Result<Option<Client>> {
+    let file = token_file(&ServiceAccountToken::default());
+    let user = match tokens {
+        TokenSource::Given(tokens) => json!({"token": tokens.get(&file)}),
+        TokenSource::Projected(directory) if directory.join(&file).exists() => {
+            json!({"tokenFile": directory.join(file)})
+        }
+        TokenSource::Projected(_) | TokenSource::Requested => return Ok(None),
+    };
 
-    let text = kubeconfig(
-        &cluster_entry(&own.config),
-        own.client.default_namespace(),
-        &json!({"tokenFile": token}),
-    );
+    let text = kubeconfig(&cluster_entry(&own.config), own.client.default_namespace(), &user);
     Ok(Some(request_client(load_config(&text).await?)?))
 }

@@ -43,7 +43,9 @@ async fn transfer_all(context: &Context, observed: &Observed) -> kube::Result<()
         ..
     } = observed;
     let is_retained = observation.state.entry_count > 0 && !observation.is_namespace_terminating;
-    let Some(outputs) = workspace.spec.outputs.as_ref().filter(|_| is_retained) else {
+    let outputs = workspace.spec.outputs.as_ref().filter(|_| is_retained);
+    let Some(outputs) = outputs.filter(|outputs| outputs.namespace_or(&own.namespace) == own.namespace)
+    else {
         return Ok(());
     };
 

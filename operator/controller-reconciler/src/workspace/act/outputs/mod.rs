@@ -11,126 +11,35 @@
 //! - the object's only owner is the anchor of another state, which no Workspace uses or is expected to take over.
 //!
 //! `data` computes the content. `handover` passes the objects from a deleted Workspace to its successor.
+//! `other_namespace` has the different rules for objects outside the Workspace's namespace.
+//! `publication` has what both kinds of writes share.
 
 pub(crate) mod anchor;
 mod data;
 pub(crate) mod handover;
+mod other_namespace;
+mod publication;
 
-use std::{collections::BTreeMap, fmt::Debug, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_api::Outputs;
-use ashlar_controller_model::{
-    kubernetes::{field_manager::post_params, workspace_ref::WorkspaceRef},
-    reporting::message::api_error,
-};
+use ashlar_controller_model::{kubernetes::field_manager::post_params, reporting::message::api_error};
 use ashlar_state::OutputState;
 use k8s_openapi::{
-    ByteString, NamespaceResourceScope,
+    ByteString,
     api::core::v1::{ConfigMap, Secret},
-    apimachinery::pkg::apis::meta::v1::OwnerReference,
 };
-use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
-use serde::{Serialize, de::DeserializeOwned};
+use kube::{Api, Client, ResourceExt};
 
-use self::{anchor::Anchor, handover::OUTPUTS_OF};
+use self::{
+    anchor::Anchor,
+    handover::OUTPUTS_OF,
+    publication::{OutputObject, Publication, is_forbidden, non_empty, set_labels},
+};
 use crate::workspace::{
     context::Context,
     observation::{OutputsCause, OutputsFailure},
     observe::Observed,
 };
-
-/// An annotation that lists the keys of the labels that came from the spec, so that they can be removed later.
-const OWN_LABELS: &str = "ashlar.dev/output-labels";
-
-/// A Secret or a ConfigMap.
-trait OutputObject:
-    Resource<DynamicType = (), Scope = NamespaceResourceScope>
-    + Clone
-    + Debug
-    + Default
-    + PartialEq
-    + Serialize
-    + DeserializeOwned
-{
-    /// The option of `kubectl ashlar onboard` that lets a Workspace's ServiceAccount write the object.
-    fn onboard_option(workspace: &str, name: &str) -> String;
-}
-
-impl OutputObject for Secret {
-    fn onboard_option(workspace: &str, name: &str) -> String {
-        format!("--output-secret {workspace}:{name}")
-    }
-}
-
-impl OutputObject for ConfigMap {
-    fn onboard_option(_: &str, name: &str) -> String {
-        format!("--output-configmap {name}")
-    }
-}
-
-/// For whom, and how, the output objects are written.
-struct Publication<'a> {
-    workspace: &'a WorkspaceRef,
-    spec: &'a Outputs,
-    /// The anchor of the state. It is set only if the Workspace owns the state.
-    anchor: Option<&'a Anchor>,
-    /// Whether the Workspace is being deleted. It then only restores missing objects, and does not become their owner.
-    is_deleted: bool,
-    /// Whether the objects are written as the Workspace's ServiceAccount.
-    has_account: bool,
-}
-
-impl Publication<'_> {
-    fn is_owner(&self, object: &ObjectMeta) -> bool {
-        let mut owners = object.owner_references.iter().flatten();
-        owners.any(|owner| owner.uid == self.workspace.uid)
-    }
-
-    fn is_anchor(&self, owner: &OwnerReference) -> bool {
-        self.anchor.is_some_and(|anchor| anchor.matches(owner))
-    }
-
-    /// Whether the Workspace owns an existing object, or may adopt it.
-    async fn may_write(&self, object: &impl OutputObject) -> Result<bool, String> {
-        let has_anchor = object
-            .owner_references()
-            .iter()
-            .any(|owner| self.is_anchor(owner));
-        let names_workspace = object.annotations().get(OUTPUTS_OF) == Some(&self.workspace.name);
-        if self.is_owner(object.meta()) || has_anchor || names_workspace {
-            return Ok(true);
-        }
-
-        match self.anchor {
-            Some(anchor) => Box::pin(anchor.is_abandoned(object.meta())).await,
-            None => Ok(false),
-        }
-    }
-
-    /// `problem` is a phrase that follows the object's name.
-    fn error<K: OutputObject>(&self, name: &str, problem: &str, cause: OutputsCause) -> OutputsFailure {
-        let namespace = &self.workspace.namespace;
-        let message = format!(
-            "Failed to write outputs: {} \"{namespace}/{name}\" {problem}.",
-            K::kind(&())
-        );
-        OutputsFailure { message, cause }
-    }
-
-    fn request_error<K: OutputObject>(&self, name: &str, error: &kube::Error) -> OutputsFailure {
-        let cause = if is_forbidden(error) {
-            let option = || K::onboard_option(&self.workspace.name, name);
-            OutputsCause::Forbidden(self.has_account.then(option))
-        } else {
-            OutputsCause::Request
-        };
-        self.error::<K>(
-            name,
-            &format!("could not be written: {}", api_error(error)),
-            cause,
-        )
-    }
-}
 
 fn failed_request(message: String) -> OutputsFailure {
     let cause = OutputsCause::Request;
@@ -155,13 +64,14 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
     let publication = Publication {
         workspace,
         spec,
+        namespace: spec.namespace_or(&workspace.namespace),
         anchor: if owns_state { anchor.as_ref() } else { None },
         is_deleted: observation.deleting,
         has_account: observed.workspace.spec.service_account_name.is_some(),
     };
     let written = Box::pin(write_objects(context, observed, &publication)).await;
 
-    if let Some(anchor) = publication.anchor {
+    if let Some(anchor) = publication.anchor.filter(|_| publication.is_in_own_namespace()) {
         if let Some(target) = &spec.secret_ref {
             Box::pin(anchor.attach::<Secret>(&target.name, workspace)).await;
         }
@@ -247,12 +157,6 @@ async fn write_config_map(
     write(client, publication, &target.name, fill).await
 }
 
-/// Turns an empty map into `None`. The API server omits an empty map, so the object would otherwise always look
-/// changed.
-fn non_empty<V>(map: BTreeMap<String, V>) -> Option<BTreeMap<String, V>> {
-    if map.is_empty() { None } else { Some(map) }
-}
-
 /// Creates or updates an output object, whose data `fill` sets. It never overwrites an object that the Workspace
 /// neither owns nor may adopt.
 async fn write<K: OutputObject>(
@@ -261,6 +165,10 @@ async fn write<K: OutputObject>(
     name: &str,
     fill: impl FnOnce(&mut K),
 ) -> Result<(), OutputsFailure> {
+    if !publication.is_in_own_namespace() {
+        return Box::pin(other_namespace::write(client, publication, name, fill)).await;
+    }
+
     let workspace = publication.workspace;
     let api: Api<K> = Api::namespaced(client.clone(), &workspace.namespace);
     let failed = |cause| publication.request_error::<K>(name, &cause);
@@ -361,28 +269,10 @@ async fn replace_as_owner<K: OutputObject>(
     Ok(false)
 }
 
-fn is_forbidden(error: &kube::Error) -> bool {
-    matches!(error, kube::Error::Api(status) if status.code == 403)
-}
-
-/// Sets the labels from the spec, and removes those that an earlier spec had. Labels from other writers remain.
-fn set_labels(object: &mut impl Resource, wanted: &BTreeMap<String, String>) {
-    let previous = object.annotations_mut().remove(OWN_LABELS).unwrap_or_default();
-    let mut labels = object.labels().clone();
-    labels.retain(|key, _| previous.split(',').all(|own| own != key));
-    labels.extend(wanted.clone());
-    object.meta_mut().labels = non_empty(labels);
-
-    if !wanted.is_empty() {
-        let keys: Vec<_> = wanted.keys().map(String::as_str).collect();
-        object
-            .annotations_mut()
-            .insert(OWN_LABELS.to_owned(), keys.join(","));
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use ashlar_api::Outputs;
+    use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
     use ashlar_testkit::fake_api::ApiServer;
     use serde_json::{Value, json};
 
@@ -403,6 +293,7 @@ mod tests {
         (workspace.namespace, workspace.uid) = ("team".to_owned(), "uid".to_owned());
         let fill = |map: &mut ConfigMap| map.data = Some([("key".to_owned(), "new".to_owned())].into());
         let publication = Publication {
+            namespace: "team",
             workspace: &workspace,
             spec: &Outputs::default(),
             anchor: None,

@@ -122,6 +122,7 @@ pub(crate) fn collect(
         consumed_approvals: status.spent_plans.clone(),
         continues: take(&mut tracked.continues),
         correction: tracked.correction,
+        contradiction: Bookkeeping::read(status).contradiction.map(|(_, found)| found),
         has_cancelled_hold: has_cancelled_hold(status),
         store_holds_at: store_holds_at(subject, status, stored),
         unread_rejections: tracked.review_error.take().filter(|_| can_store_rejections),

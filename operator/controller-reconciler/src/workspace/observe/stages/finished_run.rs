@@ -5,7 +5,7 @@
 use ashlar_api::{Reason, Workspace, WorkspaceStatus};
 
 use crate::workspace::{
-    observe::{backend, comparison, continuation, drift, replica},
+    observe::{backend, comparison, continuation, contradiction, drift, replica},
     read::Subject,
     status::{applied, outdated_crd, run_result::merge_result},
 };
@@ -27,6 +27,7 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     if let Some(run) = run
         && let Some(result) = run.result()
     {
+        contradiction::merge_result(&mut status, &run.info, result);
         merge_result(&mut status, &run.info, result, spec, schedule, now);
         replica::merge_result(&mut status, &run.info, result, schedule.retry, now);
         comparison::merge_result(&mut status, run);

@@ -99,6 +99,7 @@ pub(crate) fn update(
 
     // Authors.
     authorship::track_requesters(status, &resolved.stored.record, spec.mode, inputs);
+    authorship::track_reviewed_inputs(status, spec, inputs_digest);
     status.authorship = authorship::track(workspace, status, inputs, keys);
     attribution::track(workspace, status, inputs_digest, keys);
 

@@ -7,7 +7,7 @@
 //! | The state and its lock | `unreadable`, `conflict`, `uncertain`, `lock`, `replica`, `namespace_move` |
 //! | Inputs, outputs and failed runs | `inputs`, `outputs`, `backoff`, `unconfirmed` |
 //! | The spec's mode and approval policy | `suspension`, `plan_only`, `manual`, `drift` |
-//! | PlanPolicies and approvers | `denial`, `approval_rules`, `checks`, `policy_error`, `rejection` |
+//! | PlanPolicies and approvers | `denial`, `approval_rules`, `checks`, `policy_error`, `rejection`, `apply_identity` |
 //! | The time of an apply | `freeze`, `window` |
 //! | Safeguards against unintended changes | `holds`, `unverified_source`, `unconfirmed_merge`, `switch_to_flux` |
 //! | Dependencies | `dependencies`, `cycle` |
@@ -16,6 +16,7 @@
 //! Many rules ask for the Workspace's *task*, its most urgent work; see `observation::task`. A Workspace is
 //! *converging* if that is the ordinary work of planning and applying.
 
+mod apply_identity;
 mod approval_rules;
 mod backoff;
 mod checks;
@@ -65,6 +66,7 @@ pub(super) const TABLE: &[Rule] = &[
     ("unreadable", unreadable::find),
     ("conflict", conflict::find),
     ("cycle", cycle::find),
+    ("apply_identity", apply_identity::find),
     ("backoff", backoff::find),
     ("plan_only", plan_only::find),
     ("denial", denial::find),

@@ -11,7 +11,8 @@ use crate::workspace::{
 };
 
 const GRANT_REMEDY: &str = "Grant the permission, or correct the reference. If the ServiceAccount comes from kubectl ashlar \
-                            onboard, repeat that command with --secret for each Secret. The operator then retries.";
+                            onboard, repeat that command with --secret for each Secret, or with --apply-secret for one of \
+                            spec.applyIdentity. The operator then retries.";
 const KEYS_REMEDY: &str = "Correct spec.state.encryption or spec.serviceAccountName, or ask an administrator to provide the \
                            key or the account. The operator then retries.";
 

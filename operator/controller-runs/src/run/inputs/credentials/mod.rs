@@ -38,6 +38,7 @@ use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
 use tokio::task::JoinSet;
 
+pub use self::token::TokenSource;
 use self::{
     relocation::Relocation,
     secret_parts::add_secret_file,
@@ -47,14 +48,16 @@ use self::{
 /// Contains the files that only one provider may read. It cannot collide with a Workspace's directory, because no
 /// Workspace's name starts with a dot.
 const PROVIDERS_DIRECTORY: &str = ".providers";
+/// Contains the ordinary files of an apply whose providers have an apply identity. A backend can read only the files of
+/// its own directory, so the author's settings for it cannot select those of the providers.
+const ORDINARY_DIRECTORY: &str = ".ordinary";
 
 /// The directory tree in which the runs of this process have their credential files.
 pub struct CredentialStore {
     base: PathBuf,
     /// The `cluster` entry of a kubeconfig for the operator's API server.
     cluster: Json,
-    /// In a Job, the directory in which the kubelet keeps the ServiceAccount tokens current.
-    projected_tokens: Option<PathBuf>,
+    tokens: TokenSource,
     owner: Option<NonZeroU32>,
 }
 
@@ -63,7 +66,7 @@ pub struct CredentialStore {
 pub(in crate::run) struct Credentials {
     /// The directories that hold the files. The first is the one that all providers can read.
     directories: Vec<PathBuf>,
-    /// The directory of a preview. No later run uses it, so it is removed together with the files.
+    /// A directory such as that of a preview. No later run uses it, so it is removed together with the files.
     temporary: Option<PathBuf>,
     /// Fills in the paths that one credential file has of another.
     relocation: Relocation,
@@ -108,12 +111,11 @@ struct WriterState {
 }
 
 impl CredentialStore {
-    /// Without `projected_tokens`, tokens are requested from the API server.
-    pub fn new(base: PathBuf, config: &Config, projected_tokens: Option<PathBuf>) -> Self {
+    pub fn new(base: PathBuf, config: &Config, tokens: TokenSource) -> Self {
         Self {
             base,
             cluster: cluster_entry(config),
-            projected_tokens,
+            tokens,
             owner: None,
         }
     }
@@ -133,7 +135,10 @@ impl CredentialStore {
     ) -> Result<Credentials, CredentialError> {
         let WorkspaceRef { namespace, name, .. } = workspace;
         let mut credentials = Credentials::default();
-        credentials.temporary = preview.map(|preview| self.path(&preview.directory(&workspace.uid)));
+        credentials.temporary = match self.tokens {
+            TokenSource::Given(_) => Some(self.path(ORDINARY_DIRECTORY)),
+            _ => preview.map(|preview| self.path(&preview.directory(&workspace.uid))),
+        };
         let base = credentials
             .temporary
             .clone()
@@ -250,7 +255,7 @@ impl CredentialStore {
                         api: Api::namespaced(client.clone(), namespace),
                         account: account.clone(),
                         settings: settings.clone(),
-                        projected: self.projected_tokens.clone(),
+                        source: self.tokens.clone(),
                     };
                     let (text, delay) = token.obtain().await?;
                     writer.write_secret(&path, &text)?;

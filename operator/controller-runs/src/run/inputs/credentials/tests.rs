@@ -14,7 +14,7 @@ async fn only_a_kubeconfig_that_was_not_requested_is_marked_as_a_default() {
     let store = CredentialStore {
         base: base.path().to_owned(),
         cluster: Json::Null,
-        projected_tokens: None,
+        tokens: TokenSource::Requested,
         owner: None,
     };
     let client = Client::new(Router::new().fallback(|| async { "" }), "team");
@@ -80,7 +80,7 @@ async fn the_path_of_a_credential_file_is_also_valid_in_a_preview() {
     let store = CredentialStore {
         base: base.path().to_owned(),
         cluster: Json::Null,
-        projected_tokens: None,
+        tokens: TokenSource::Requested,
         owner: None,
     };
     let client = Client::new(Router::new().fallback(|| async { "" }), "team");
@@ -148,7 +148,7 @@ async fn tokens_are_renewed_redacted_and_removed() {
     let store = CredentialStore {
         base: base.path().to_owned(),
         cluster: Json::Null,
-        projected_tokens: None,
+        tokens: TokenSource::Requested,
         owner: None,
     };
     let mut workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));

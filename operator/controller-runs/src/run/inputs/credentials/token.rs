@@ -1,6 +1,6 @@
 //! Obtains and renews the tokens of a Workspace's ServiceAccount.
 
-use std::{io, path::PathBuf, time::Duration};
+use std::{collections::BTreeMap, io, path::PathBuf, time::Duration};
 
 use ashlar_api::ServiceAccountToken;
 use ashlar_controller_model::{
@@ -28,22 +28,44 @@ pub(in crate::run) enum CredentialError {
     },
 }
 
+/// Where a process gets the tokens of a ServiceAccount.
+#[derive(Clone)]
+pub enum TokenSource {
+    /// From the API server.
+    Requested,
+    /// From the directory in which the kubelet keeps those of the Pod's account current.
+    Projected(PathBuf),
+    /// From the operator, by file name. They last as long as the run. A Pod that runs as the apply account gets those of
+    /// the ordinary account in this way.
+    Given(BTreeMap<String, String>),
+}
+
 pub(super) struct Token {
     pub(super) api: Api<ServiceAccount>,
     pub(super) account: String,
     pub(super) settings: ServiceAccountToken,
-    /// In a Job, the directory in which the kubelet keeps the tokens current.
-    pub(super) projected: Option<PathBuf>,
+    pub(super) source: TokenSource,
 }
 
 impl Token {
     /// Returns a token, and the time until it must be obtained again.
     pub(super) async fn obtain(&self) -> Result<(String, Duration), CredentialError> {
-        if let Some(directory) = &self.projected {
-            let token = std::fs::read_to_string(directory.join(token_file(&self.settings)))?;
-            return Ok((token, PROJECTED_POLL));
+        let file = token_file(&self.settings);
+        match &self.source {
+            TokenSource::Requested => self.request().await,
+            TokenSource::Projected(directory) => {
+                Ok((std::fs::read_to_string(directory.join(file))?, PROJECTED_POLL))
+            }
+            TokenSource::Given(tokens) => {
+                let token = tokens
+                    .get(&file)
+                    .ok_or_else(|| io::Error::other("a token is missing"))?;
+                Ok((token.clone(), Duration::MAX))
+            }
         }
+    }
 
+    async fn request(&self) -> Result<(String, Duration), CredentialError> {
         let seconds = self.settings.expiration_seconds.unwrap_or(DEFAULT_TOKEN_SECONDS);
         let request = TokenRequest {
             spec: Some(TokenRequestSpec {

@@ -36,6 +36,15 @@ impl Snapshot {
 }
 
 impl Changes {
+    /// The paths that are written or removed, other than directories.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &String> {
+        let files = self
+            .0
+            .iter()
+            .filter(|(_, entry)| **entry != Some(Entry::Directory));
+        files.map(|(path, _)| path)
+    }
+
     pub(crate) fn contains(&self, path: &str) -> bool {
         self.0.contains_key(path)
     }

@@ -27,7 +27,7 @@ pub(crate) fn unbound(bound: &BoundDestinations) -> impl Iterator<Item = Diag> +
             Unbound::Varying => "differ at every read",
         };
         let detail = format!(
-            "These arguments {cause}, so the apply accepts any value for them: {}.",
+            "These arguments {cause}, so the apply accepts any value for them: {}. Review their expressions.",
             list(names)
         );
         Diag::warning("An approval cannot bind some provider arguments", detail)

@@ -63,12 +63,17 @@ pub(crate) async fn bind(
     params: &PlanParams,
     created: &Created,
     own: &Destinations,
+    has_apply_identity: bool,
     earlier: &EarlierDestinations,
     further: &mut FurtherReads<'_>,
 ) -> Result<BoundDestinations, RunError> {
     let keys = &session.env.keys;
     let plan = &created.plan;
+    // An apply identity must not sign in anywhere else than the plan did, even if only to repeat a read.
+    let tree = created.tree.as_ref().filter(|_| has_apply_identity);
+    let repeated = tree.map(|tree| ashlar_runner::repeated_blocks(tree, &created.schemas, plan));
     let binder = Binder {
+        further_providers: repeated.unwrap_or_default().providers,
         keys,
         plan,
         origins: &created.provenance.origins,

@@ -91,7 +91,17 @@ pub(super) async fn assess(
         .as_ref()
         .map(|rechecked| (&rechecked.plan.prior_state, &rechecked.notes.reads));
     let mut further = FurtherReads::new(session, params, &stored.state, created, rechecked_reads);
-    let bound = identity::bind(session, params, created, &own, &earlier, &mut further).await?;
+    let has_identity = inputs.apply_identity.is_some();
+    let bound = identity::bind(
+        session,
+        params,
+        created,
+        &own,
+        has_identity,
+        &earlier,
+        &mut further,
+    )
+    .await?;
 
     // An approval may name the digest that an earlier release gave this plan. The oldest releases hashed no provider
     // settings (`unbound_digest`). Later ones used version 1 with the binding (`known_digests`). `released` becomes the

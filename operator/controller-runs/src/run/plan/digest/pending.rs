@@ -92,7 +92,7 @@ pub(super) async fn is_equivalent(
     let mut blocks = reading.arguments.iter();
     Ok(blocks.all(|(block, value)| {
         reviewed
-            .contradictions(block, value, &session.env.keys)
+            .contradictions(block, value, &[], &session.env.keys)
             .is_empty()
     }))
 }

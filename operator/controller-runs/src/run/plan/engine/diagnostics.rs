@@ -66,14 +66,22 @@ pub(super) fn is_undeclared_import(diags: &Diags) -> bool {
 }
 
 /// The error of a plan that failed with `diags`.
-pub(super) fn failure(params: &PlanParams, diags: &Diags, message: String) -> RunError {
+pub(super) fn failure(
+    params: &PlanParams,
+    diags: &Diags,
+    message: String,
+    identity_note: Option<String>,
+) -> RunError {
     // `InvalidConfiguration` is permanent, whereas `PlanFailed` is retried. A deleted Workspace uses its last applied
     // configuration because inputs are missing. They can be restored, so its errors are always retried.
     let reason = match params.configuration {
         Configuration::Current(_) => classify(diags),
         Configuration::LastApplied(_) => Reason::PlanFailed,
     };
-    RunError::failed(reason, message)
+    match identity_note {
+        Some(note) if reason == Reason::PlanFailed => RunError::failed(reason, format!("{message}\n{note}")),
+        _ => RunError::failed(reason, message),
+    }
 }
 
 /// The error of a plan whose written files cannot be stored.

@@ -278,7 +278,8 @@ pub(super) async fn create(
         if lacks_variables {
             message.insert_str(0, MISSING_VARIABLES_HINT);
         }
-        return Err(failure(params, &diags, message));
+        let identity_note = session.ordinary_identity_note(inputs, "The plan");
+        return Err(failure(params, &diags, message, identity_note));
     };
     elsewhere::check_plan(session, slot, stored, &plan, &bundle).await?;
 

@@ -168,7 +168,17 @@ async fn identify(
 
     let earlier = EarlierDestinations::load(session, params).await;
     let mut further = FurtherReads::new(session, params, &stored.state, created, None);
-    let bound = identity::bind(session, params, created, own, &earlier, &mut further).await?;
+    let has_identity = preview.bound.apply_identity.is_some();
+    let bound = identity::bind(
+        session,
+        params,
+        created,
+        own,
+        has_identity,
+        &earlier,
+        &mut further,
+    )
+    .await?;
     let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
     let reached = Destinations::of(inputs, &session.env.keys);
     let elsewhere = own.other_locations(&reached);
@@ -241,10 +251,11 @@ async fn report(
     // The review shows the Workspace's own settings, which an approval covers, and not those that the preview ran with.
     let shown = RunInputs {
         settings: bound.settings.clone(),
+        apply_identity: bound.apply_identity.clone(),
         ..inputs.clone()
     };
     let applied_inputs = input_changes::collect_applied_inputs(session, &shown, &created);
-    let mut review = review::of_plan(session, &status.digest, &created, &applied_inputs).await;
+    let mut review = review::of_plan(session, &status.digest, &created, &shown, &applied_inputs).await;
     // The contents of the preview's own Secrets say nothing about the Workspace's, so their changes are not shown.
     if inputs.settings != bound.settings {
         review

@@ -107,11 +107,14 @@ pub(super) async fn record(
             remainder_of = interrupted_plan(session, &created, binding, destinations.as_ref()).await;
         }
         let collected = input_changes::collect_applied_inputs(session, inputs, &created);
-        review = Some(review::of_plan(session, &digest, &created, &collected).await);
+        review = Some(review::of_plan(session, &digest, &created, inputs, &collected).await);
         applied_inputs = Some(collected);
     } else {
         outputs = Some(outputs::status_outputs(&stored.state, &baseline.withheld));
     }
+
+    let compared = destinations.as_ref().filter(|_| inputs.apply_identity.is_some());
+    let readings = compared.map(|bound| bound.readings(&created.plan, &session.env.keys));
 
     // Store the plan, and delete the plans that it supersedes.
     let redactor = &created.redactor;
@@ -180,6 +183,7 @@ pub(super) async fn record(
 
     let mut contents = changes::contents(session, &plan, &stored.state, &losses, created.minimal_since);
     contents.is_fallback = is_fallback;
+    contents.readings = readings;
     contents.is_backend_changed = backend.is_changed();
     let providers = provider_versions(&plan);
 

@@ -34,6 +34,8 @@ use crate::run::{
 pub(crate) const CONTENT: &str = " (content)";
 /// The name of the group with all inputs other than the providers' arguments.
 pub(crate) const GENERAL_GROUP: &str = "";
+/// Precedes the names of the settings of `spec.applyIdentity`.
+pub(crate) const APPLY_IDENTITY: &str = "applyIdentity.";
 const MAX_TEXT_BYTES: usize = 16 << 10;
 /// A value with more parts is listed as a whole.
 const MAX_LEAVES: usize = 200;
@@ -58,6 +60,15 @@ pub(crate) fn collect_applied_inputs(
     add_settings(&mut general, &masker, inputs);
     if let Some(account) = session.workspace_account() {
         general.insert("serviceAccountName".to_owned(), masker.name(account));
+    }
+    if let Some(identity) = &inputs.apply_identity {
+        general.insert(
+            format!("{APPLY_IDENTITY}serviceAccountName"),
+            masker.name(&identity.account),
+        );
+        for (field, setting) in &identity.settings {
+            general.insert(format!("{APPLY_IDENTITY}{field}"), masker.setting(setting));
+        }
     }
     for pin in &created.plan.providers {
         if pin.version != UNKNOWN_VERSION {
@@ -116,15 +127,11 @@ fn add_ephemeral_variables(general: &mut Group, masker: &Masker<'_>, inputs: &Ru
 /// Adds the fields of the spec that configure providers. The content of a Secret has its own entry.
 fn add_settings(general: &mut Group, masker: &Masker<'_>, inputs: &RunInputs) {
     for (field, setting) in &inputs.settings {
-        let input = match setting {
-            Setting::Value(text) => masker.value(&Value::string(text)),
-            Setting::SecretKey { name, key } => {
-                let content = masker.hidden(&secret_content(inputs, field));
-                general.insert(format!("{field}{CONTENT}"), content);
-                masker.name(&format!("key {key} of Secret {name}"))
-            }
-        };
-        general.insert(field.clone(), input);
+        if matches!(setting, Setting::SecretKey { .. }) {
+            let content = masker.hidden(&secret_content(inputs, field));
+            general.insert(format!("{field}{CONTENT}"), content);
+        }
+        general.insert(field.clone(), masker.setting(setting));
     }
 }
 
@@ -187,6 +194,13 @@ impl Masker<'_> {
         Input {
             text: Some(truncate_to(text, MAX_TEXT_BYTES)),
             ..self.hidden(text)
+        }
+    }
+
+    fn setting(&self, setting: &Setting) -> Input {
+        match setting {
+            Setting::Value(text) => self.value(&Value::string(text)),
+            Setting::SecretKey { name, key } => self.name(&format!("key {key} of Secret {name}")),
         }
     }
 

@@ -9,9 +9,11 @@
 //! | `input_changes` | Lists the variables and provider settings |
 //! | `input_names` | Reduces the changed inputs to names for the status |
 //! | `provisioners` | Lists the provisioners that the apply runs |
-//! | `source_text` | Shows their expressions as they are written |
+//! | `apply_identity` | Describes the apply's own identity, and the other code that receives it |
+//! | `source_text` | Shows the expressions of both as they are written |
 //! | `publish` | Creates and prunes the Plan objects |
 
+mod apply_identity;
 pub(super) mod diff;
 pub(super) mod input_changes;
 mod input_names;
@@ -22,8 +24,8 @@ pub(super) mod stored_change;
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{ChangeCause, PlanReview};
-use ashlar_controller_model::changes::applied_inputs::AppliedInputs;
+use ashlar_api::{ChangeCause, Mode, PlanReview};
+use ashlar_controller_model::{changes::applied_inputs::AppliedInputs, settings::inputs::RunInputs};
 
 use self::{diff::Rendered, source_text::Configuration};
 use super::engine::Created;
@@ -70,6 +72,7 @@ pub(super) async fn of_plan(
     session: &RunSession,
     digest: &str,
     created: &Created,
+    run_inputs: &RunInputs,
     inputs: &AppliedInputs,
 ) -> PlanReview {
     let earlier = last_applied(session).await;
@@ -78,15 +81,24 @@ pub(super) async fn of_plan(
     review.has_earlier_inputs = earlier.is_some();
     review.inputs = inputs.changes_since(&earlier.unwrap_or_default(), &created.redactor);
 
-    if let Some(tree) = &created.tree {
-        let configuration = Configuration {
-            tree,
-            sources: &created.tree_sources,
-            redactor: &created.redactor,
-            inputs,
-        };
-        review.provisioners = provisioners::of_plan(&created.plan, &configuration);
+    // In `Observe` mode, an apply changes only the state, and has the ordinary identity.
+    let identity = run_inputs
+        .apply_identity
+        .as_ref()
+        .filter(|_| session.settings.mode != Mode::Observe);
+    let configuration = created.tree.as_ref().map(|tree| Configuration {
+        tree,
+        sources: &created.tree_sources,
+        redactor: &created.redactor,
+        inputs,
+        shows_ephemeral: identity.is_some(),
+    });
+    if let Some(configuration) = &configuration {
+        review.provisioners = provisioners::of_plan(&created.plan, configuration);
     }
+    review.apply_identity =
+        identity.map(|identity| apply_identity::of_plan(identity, created, inputs, configuration.as_ref()));
+
     let invocations = created.plan.invocations.iter();
     review.actions = invocations
         .map(|invocation| invocation.action.to_string())

@@ -83,9 +83,7 @@ fn describe(
     let mut planned = PlannedProvisioner::default();
     planned.ty = provisioner.kind.to_string();
     planned.on_destroy = provisioner.on_destroy;
-    if let Some(place) = configuration.sources.resolve(provisioner.header) {
-        planned.location = format!("{} line {}", place.file, place.start.line);
-    }
+    planned.location = configuration.location(provisioner.header);
     for (prefix, Attribute { name, expr, .. }) in &arguments {
         planned
             .arguments

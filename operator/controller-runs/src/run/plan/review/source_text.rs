@@ -3,12 +3,12 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use ashlar_addr::Module;
-use ashlar_config::Tree;
+use ashlar_config::{Output, Tree};
 use ashlar_controller_model::{
     changes::{applied_inputs::AppliedInputs, moves::relative_to},
     reporting::message::{REDACTED, Redactor},
 };
-use ashlar_diag::Sources;
+use ashlar_diag::{Sources, Span};
 use ashlar_eval::{Subject, references, source_text};
 use ashlar_syntax::Expr;
 use ashlar_value::Value;
@@ -26,6 +26,8 @@ enum Definition<'a> {
     Default(&'a Value),
     /// A variable of the root module.
     Input,
+    /// A sensitive variable or output.
+    Masked,
 }
 
 /// An expression whose references have not been followed yet.
@@ -42,9 +44,20 @@ pub(super) struct Configuration<'a> {
     pub(super) sources: &'a Sources,
     pub(super) redactor: &'a Redactor,
     pub(super) inputs: &'a AppliedInputs,
+    /// Whether definitions include the arguments for ephemeral variables, and name the sensitive values that they omit.
+    /// Either can depend on `terraform.applying`.
+    pub(super) shows_ephemeral: bool,
 }
 
 impl<'a> Configuration<'a> {
+    /// The file and line of a block's header.
+    pub(super) fn location(&self, header: Span) -> String {
+        let place = self.sources.resolve(header);
+        place.map_or_else(String::new, |place| {
+            format!("{} line {}", place.file, place.start.line)
+        })
+    }
+
     /// The source text of an expression, with known secrets and the calls of `sensitive` masked.
     pub(super) fn text(&self, expr: &Expr) -> String {
         let source = |expr: &Expr| self.sources.text(expr.span).unwrap_or_default();
@@ -122,6 +135,8 @@ impl<'a> Configuration<'a> {
         let value = match definition {
             Definition::Expression(_, expr) => self.text(expr),
             Definition::Default(value) => self.redactor.redact(&source_text(value)),
+            Definition::Masked if self.shows_ephemeral => REDACTED.to_owned(),
+            Definition::Masked => return Vec::new(),
             Definition::Input => return self.root_variable(name).collect(),
         };
         if path.is_root() {
@@ -131,7 +146,7 @@ impl<'a> Configuration<'a> {
         }
     }
 
-    /// Resolves a reference in module `path` to names and definitions. Omits sensitive definitions.
+    /// Resolves a reference in module `path` to names and definitions.
     fn define(
         &self,
         path: &Module,
@@ -148,27 +163,42 @@ impl<'a> Configuration<'a> {
             Subject::Each(_) => ("for_each".to_owned(), for_each.map(here)),
             Subject::Var(name) => {
                 let variable = module(path).and_then(|module| module.variables.get(&name));
-                let public = variable.filter(|variable| !variable.sensitive && !variable.ephemeral);
+                let is_masked = variable.is_some_and(|variable| {
+                    variable.sensitive || (variable.ephemeral && !self.shows_ephemeral)
+                });
                 let definition = match (path.parent(), self.tree.arguments(path).get(&name)) {
                     (None, _) => Some(Definition::Input),
-                    (Some(parent), Some(argument)) => {
-                        public.map(|_| Definition::Expression(parent, argument))
+                    _ if is_masked => Some(Definition::Masked),
+                    (Some(parent), Some(argument)) => Some(Definition::Expression(parent, argument)),
+                    (Some(_), None) => {
+                        variable
+                            .and_then(|variable| variable.default.as_ref())
+                            .map(|default| {
+                                // The default of an ephemeral variable is a value, which is never shown.
+                                if variable.is_some_and(|variable| variable.ephemeral) {
+                                    Definition::Masked
+                                } else {
+                                    Definition::Default(default)
+                                }
+                            })
                     }
-                    (Some(_), None) => public
-                        .and_then(|variable| variable.default.as_ref())
-                        .map(Definition::Default),
                 };
                 (format!("var.{name}"), definition)
             }
             Subject::Module { call, output } => {
                 let child = path.child(call.clone());
                 let outputs = module(&child).into_iter().flat_map(|module| &module.outputs);
-                let selected = outputs.filter(|(name, declared)| {
-                    !declared.sensitive && output.as_ref().is_none_or(|output| output == *name)
-                });
-                let define = |expr| Definition::Expression(child.clone(), expr);
+                let selected =
+                    outputs.filter(|(name, _)| output.as_ref().is_none_or(|output| output == *name));
+                let define = |declared: &'a Output| {
+                    if declared.sensitive {
+                        Definition::Masked
+                    } else {
+                        Definition::Expression(child.clone(), &declared.value)
+                    }
+                };
                 return selected
-                    .map(|(name, declared)| (format!("module.{call}.{name}"), define(&declared.value)))
+                    .map(|(name, declared)| (format!("module.{call}.{name}"), define(declared)))
                     .collect();
             }
             _ => return Vec::new(),

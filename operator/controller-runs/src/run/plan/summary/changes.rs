@@ -62,6 +62,7 @@ pub(crate) fn contents(
     follow_changes(&mut lost, &moves);
 
     PlanContents {
+        readings: None,
         changes: change_set::bounded(&changes, MAX_BYTES),
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
         dropped_objects: dropped_objects(&session.history.record.holds, stored),

@@ -227,7 +227,11 @@ mod tests {
         let config = kube::Config::new(http::Uri::default());
         let resources = Resources {
             client: &Client::new(axum::Router::new().fallback(|| async { "" }), "team"),
-            credentials: &CredentialStore::new(base.path().join("credentials"), &config, None),
+            credentials: &CredentialStore::new(
+                base.path().join("credentials"),
+                &config,
+                crate::run::inputs::credentials::TokenSource::Requested,
+            ),
             workdirs: &Workdirs::new(base.path().to_owned(), None),
         };
         let identity = Identity {

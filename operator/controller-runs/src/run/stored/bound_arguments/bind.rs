@@ -16,7 +16,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::{ConfigResource, Mode as ResourceMode};
+use ashlar_addr::{ConfigResource, Mode as ResourceMode, ProviderConfig};
 use ashlar_controller_model::settings::variables::RawValues;
 use ashlar_destination::Kind;
 use ashlar_plan::{Mode, Op, Plan};
@@ -35,6 +35,8 @@ pub(in crate::run) struct Binder<'a> {
     pub(in crate::run) plan: &'a Plan,
     pub(in crate::run) origins: &'a Origins,
     pub(in crate::run) variables: &'a RawValues,
+    /// The providers to bind even if no step of the plan depends on their results.
+    pub(in crate::run) further_providers: BTreeSet<ProviderConfig>,
     /// The bound settings of an earlier plan of the same kind. If a setting has the same value in both plans, it is
     /// known to be stable.
     pub(in crate::run) earlier: Option<&'a BoundDestinations>,
@@ -74,7 +76,10 @@ impl Binder<'_> {
             blocks: BTreeMap::new(),
             doubts: Vec::new(),
         };
-        let blocks = self.origins.with_suppliers(with_step.clone()).into_iter();
+        let blocks = self
+            .origins
+            .with_suppliers(&with_step | &self.further_providers)
+            .into_iter();
         for (block, value) in blocks.filter_map(|block| arguments.get_key_value(block)) {
             let has_step =
                 matches!(block, Block::Provider(config) if with_step.contains(&config.without_key()));

@@ -63,7 +63,6 @@ impl Facts {
     /// - The arguments of a read often include a session or a version. Only those that select the object to read, such
     ///   as `name` or `path`, are expected to be the same.
     pub(super) fn of(block: &Block, arguments: &Value, keys: &WorkspaceKeys) -> Self {
-        let hash = |json: serde_json::Value| format!("{:.32}", keys.keyed_hash(json.to_string().as_bytes()));
         let mut facts = Self::default();
         for argument in of_arguments(arguments) {
             let path = argument.path;
@@ -83,7 +82,10 @@ impl Facts {
                 } else if is_stable || part.kind.is_destination() {
                     // The position has three levels: the argument's path, the names inside an element of a set
                     // (`member`), and the place inside the text (`field`).
-                    let id = hash(json!(["place", path.to_string(), argument.member, part.field]));
+                    let id = hash(
+                        json!(["place", path.to_string(), argument.member, part.field]),
+                        keys,
+                    );
                     let fact = facts.known.entry(id).or_insert_with(|| Fact {
                         path: path.clone(),
                         kind: part.kind,
@@ -99,7 +101,7 @@ impl Facts {
         // The elements of a set share an ID, so a value can be hashed only after all of them have been collected.
         for fact in facts.known.values_mut() {
             fact.texts.sort();
-            fact.hash = hash(json!(["argument", fact.texts]));
+            fact.hash = hash_texts(&fact.texts, keys);
         }
         facts
     }
@@ -115,6 +117,15 @@ impl Facts {
             .iter()
             .any(|unknown| has_prefix(path, &unknown.to_string()))
     }
+}
+
+/// The value of [`Fact::hash`] for these sorted texts.
+pub(super) fn hash_texts(texts: &[String], keys: &WorkspaceKeys) -> String {
+    hash(json!(["argument", texts]), keys)
+}
+
+fn hash(json: serde_json::Value, keys: &WorkspaceKeys) -> String {
+    format!("{:.32}", keys.keyed_hash(json.to_string().as_bytes()))
 }
 
 /// Whether `path` is `prefix` or is below it. Both are texts of a [`Path`].

@@ -15,13 +15,14 @@ use std::{
 
 use ashlar_controller_model::reporting::message::join_truncated;
 use ashlar_destination::Kind;
+use ashlar_plan::Plan;
 use ashlar_provenance::Block;
 use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Value, ops::OpError};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
-use super::facts::{Facts, has_prefix};
+use super::facts::{Facts, has_prefix, hash_texts};
 
 const MAX_LIST_BYTES: usize = 300;
 
@@ -145,6 +146,13 @@ impl BoundDestinations {
         json!([self.secrets, blocks])
     }
 
+    /// A hash of what `plan` has read that its apply reads again: these settings, and which objects are missing.
+    pub(in crate::run) fn readings(&self, plan: &Plan, keys: &WorkspaceKeys) -> String {
+        let missing = Vec::from_iter(plan.vanished().iter().map(|(address, _)| address.to_string()));
+        let readings = json!(["readings", self.for_digest(&BTreeMap::new()), missing]);
+        format!("{:.32}", keys.keyed_hash(readings.to_string().as_bytes()))
+    }
+
     /// The names of the environment variables and files from Secrets whose destinations differ from those in `current`.
     pub(in crate::run) fn changed_secrets(&self, current: &BTreeMap<String, String>) -> BTreeSet<String> {
         let names = self.secrets.keys().chain(current.keys());
@@ -220,16 +228,25 @@ impl BoundDestinations {
     }
 
     /// The names of the arguments of a block that contradict the plan. An unknown argument is not a contradiction.
+    ///
+    /// `replaced` has pairs of a value that the plan's environment had, and the value that the apply identity has in its
+    /// place. An argument may change from the first to the second.
     pub(in crate::run) fn contradictions(
         &self,
         block: &Block,
         arguments: &Value,
+        replaced: &[(String, String)],
         keys: &WorkspaceKeys,
     ) -> BTreeSet<String> {
         let Some((address, bound)) = self.blocks.get_key_value(&block.to_string()) else {
             return BTreeSet::new();
         };
         let facts = Facts::of(block, arguments, keys);
+        let is_replaced = |id: &str, setting: &Setting| {
+            let hash = |text| hash_texts(std::slice::from_ref(text), keys);
+            let mut pairs = replaced.iter();
+            pairs.any(|(old, new)| hash(old) == setting.hash && facts.hash(id) == Some(&hash(new)))
+        };
 
         // A block contradicts the plan if a compared setting has changed or is gone, or if it has a new setting in an
         // argument that is not exempt from binding.
@@ -237,6 +254,7 @@ impl BoundDestinations {
             setting.rule == Rule::Compared
                 && facts.hash(id) != Some(&setting.hash)
                 && !facts.is_unknown(&setting.path)
+                && !is_replaced(id, setting)
         });
         let added = facts
             .known

@@ -71,6 +71,7 @@ fn bind(hosts: &[&str], earlier: Option<&BoundDestinations>) -> BoundDestination
         |index: usize| BlockArguments::from([(Block::Provider(config()), arguments(hosts[index], index))]);
 
     let binder = Binder {
+        further_providers: Default::default(),
         keys: &keys(),
         plan: &plan,
         origins: &Origins::find(&tree, &read(0)),
@@ -91,7 +92,7 @@ fn bind(hosts: &[&str], earlier: Option<&BoundDestinations>) -> BoundDestination
 
 fn is_refused(bound: &BoundDestinations, host: &str) -> bool {
     !bound
-        .contradictions(&Block::Provider(config()), &arguments(host, 9), &keys())
+        .contradictions(&Block::Provider(config()), &arguments(host, 9), &[], &keys())
         .is_empty()
 }
 
