@@ -18,6 +18,7 @@ pub use server::Server;
 const MAX_HEADERS: usize = 64;
 
 /// A request that a server has received, or that the client will send.
+#[derive(Clone)]
 pub struct Request {
     /// The method, such as `GET`.
     pub method: String,

@@ -11,6 +11,7 @@ pub mod pool;
 pub mod postgres;
 mod replica;
 mod scratch;
+pub mod token_service;
 pub mod vault;
 mod watch;
 

@@ -13,6 +13,7 @@ type Fault struct {
 	Op      string `json:"op"`
 	Type    string `json:"type"`
 	Key     string `json:"key"`
+	Account string `json:"account"`
 	Summary string `json:"summary"`
 	Detail  string `json:"detail"`
 	Warning bool   `json:"warning"` // answer normally, with a warning added
@@ -55,7 +56,7 @@ func (w World) findFault(op, typ, key string, block bool) *Fault {
 		return &Fault{Summary: "Unreadable faults.json", Detail: err.Error()}
 	}
 	for _, f := range faults {
-		if f.Block == block && matches(f.Op, op) && matches(f.Type, typ) && matches(f.Key, key) {
+		if f.Block == block && matches(f.Op, op) && matches(f.Type, typ) && matches(f.Key, key) && matches(f.Account, Account()) {
 			return &f
 		}
 	}

@@ -26,15 +26,16 @@ const ADDRESS: &str = "10.244.0.1";
 /// Directory of the mock provider registry and git server, in the private mount namespace.
 const REGISTRY: &str = "/var/lib/registry";
 /// The providers in the registry, by the variable that names their mirror.
-const PROVIDERS: [(&str, &[&str]); 2] = [
+const PROVIDERS: [(&str, &[&str]); 3] = [
     (
         "ASHLAR_PLUGIN_MIRROR",
         &["archive", "external", "random", "time", "tls"],
     ),
     ("ASHLAR_KUBERNETES_MIRROR", &["kubernetes"]),
+    ("ASHLAR_VAULT_MIRROR", &["vault"]),
 ];
 const AWS_PROVIDER: (&str, &[&str]) = ("ASHLAR_CLOUD_MIRROR", &["aws"]);
-const GROUPS: [Group; 8] = [
+const GROUPS: [Group; 9] = [
     Group::Kube,
     Group::Node,
     Group::Helm,
@@ -43,6 +44,7 @@ const GROUPS: [Group; 8] = [
     Group::Providers,
     Group::KubernetesProvider,
     Group::Moto,
+    Group::Vault,
 ];
 /// Programs that the node needs, with their Debian packages.
 const PROGRAMS: [(&str, &str); 9] = [

@@ -24,7 +24,15 @@ impl Server {
     ///
     /// `respond` does not receive an incomplete request, as from a client that was killed.
     pub fn start(respond: impl Fn(Request) -> Result<Response> + Send + Sync + 'static) -> Result<Self> {
-        let listener = TcpListener::bind("127.0.0.1:0").context("cannot listen on loopback")?;
+        Self::start_at(SocketAddr::from(([127, 0, 0, 1], 0)), respond)
+    }
+
+    /// Like [`Self::start`], on this address.
+    pub fn start_at(
+        address: SocketAddr,
+        respond: impl Fn(Request) -> Result<Response> + Send + Sync + 'static,
+    ) -> Result<Self> {
+        let listener = TcpListener::bind(address).with_context(|| format!("cannot listen on {address}"))?;
         let server = Self {
             address: listener.local_addr()?,
             is_stopped: Arc::default(),

@@ -1,7 +1,8 @@
-//! A Vault server in development mode, on loopback.
+//! A Vault server in development mode.
 
 use std::fs::{self, File};
 use std::net::SocketAddr;
+use std::path::Path;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -27,11 +28,16 @@ pub struct Vault {
 }
 
 impl Vault {
-    /// Returns when the server is unsealed, with a key-value store at `secret`.
+    /// Listens on loopback. Returns when the server is unsealed, with a key-value store at `secret`.
     pub fn start(tools: &Tools) -> Result<Self> {
+        Self::start_at(tools.path("ASHLAR_VAULT")?, crate::ports::reserve()?)
+    }
+
+    /// Like [`Self::start`], on this address.
+    pub fn start_at(program: &Path, address: SocketAddr) -> Result<Self> {
         let (group, home) = (ExitHook::kill_group()?, tempfile::tempdir()?);
-        let (address, log) = (crate::ports::reserve()?, home.path().join("log"));
-        let (mut server, output) = (Command::new(tools.path("ASHLAR_VAULT")?), File::create(&log)?);
+        let log = home.path().join("log");
+        let (mut server, output) = (Command::new(program), File::create(&log)?);
         server
             .args(["server", "-dev", "-dev-no-store-token"])
             .args([

@@ -51,6 +51,17 @@ pub(super) enum Event {
         disruption: Disruption,
     },
 
+    /// Give the Workspaces that are created from now on an apply identity.
+    ApplyIdentity,
+    /// Add or remove the apply identity of one Workspace, without changing its object.
+    SwitchIdentity { stack: Stack },
+    /// Replace the write key of the apply identity.
+    Rotate {
+        /// Change an ordinary Secret instead, which the applies inherit.
+        #[arg(long)]
+        inherited: bool,
+    },
+
     /// Let the provider's calls for this stack hang.
     Hang { stack: Stack },
     /// Let the hanging calls finish.

@@ -11,6 +11,11 @@ pub(super) struct Situation {
     pub(super) intents: BTreeMap<Stack, Intent>,
     pub(super) hanging: BTreeSet<Stack>,
     pub(super) has_quota: bool,
+    /// Whether new Workspaces get an apply identity.
+    pub(super) uses_identity: bool,
+    /// How often the write key and the inherited Secret have changed.
+    pub(super) key_version: usize,
+    pub(super) inherited_version: usize,
     /// The existing Workspaces.
     pub(super) workspaces: BTreeMap<Stack, Workspace>,
     /// The `glaze` of each existing object.
@@ -25,6 +30,9 @@ pub(super) struct Intent {
     pub(super) authors: BTreeSet<User>,
     /// The users who have approved since the last change.
     pub(super) approvers: BTreeSet<User>,
+    pub(super) has_identity: bool,
+    /// The users who have changed the Workspace since its last write, even if their changes needed no apply.
+    pub(super) unreviewed: BTreeSet<User>,
 }
 
 #[derive(Clone, Default)]
@@ -42,6 +50,7 @@ impl Intent {
 
     fn change(&mut self, user: User) {
         self.authors.insert(user);
+        self.unreviewed.insert(user);
         self.approvers.clear();
     }
 }
@@ -64,6 +73,11 @@ impl Situation {
             Event::Edit { stacks, .. } => {
                 for stack in stacks {
                     let intent = next.intents.entry(*stack).or_default();
+                    // A new Workspace has none of the edits of a deleted one.
+                    if !self.workspaces.contains_key(stack) {
+                        intent.has_identity = self.uses_identity;
+                        intent.unreviewed.clear();
+                    }
                     intent.change(line.user);
                     intent.version += 1;
                     intent.is_deleted = false;
@@ -89,6 +103,24 @@ impl Situation {
                 next.intents.get_mut(stack)?.approvers.clear();
                 self.objects.contains_key(stack) && !pending(stack) && is_idle(stack)
             }
+            Event::ApplyIdentity => !std::mem::replace(&mut next.uses_identity, true),
+            Event::SwitchIdentity { stack } => {
+                let intent = next.intents.get_mut(stack)?;
+                intent.change(line.user);
+                intent.has_identity = !intent.has_identity;
+                !is_deleted(stack) && is_idle(stack)
+            }
+            Event::Rotate { inherited: false } => {
+                next.key_version += 1;
+                true
+            }
+            Event::Rotate { inherited: true } => {
+                next.inherited_version += 1;
+                for intent in next.intents.values_mut().filter(|intent| intent.has_identity) {
+                    intent.approvers.clear();
+                }
+                self.hanging.is_empty()
+            }
             // A hanging run would use up the quota.
             Event::Hang { stack } => {
                 !self.has_quota && !is_being_deleted(stack) && next.hanging.insert(*stack)
@@ -109,8 +141,18 @@ impl Situation {
         self.objects.get(&stack).map_or(&[][..], Vec::as_slice) == wanted.as_slice()
     }
 
-    /// Forgets the authors and approvers of the changes that are applied.
-    pub(super) fn note_applied(&mut self) {
+    /// The value of `KILN_ACCESS_KEY` in an apply that has the apply identity.
+    pub(super) fn write_key(&self) -> String {
+        format!("write-key-{}", self.key_version)
+    }
+
+    /// Forgets the authors and approvers of the changes that are applied. `writes` are those of the last step.
+    pub(super) fn note_applied(&mut self, writes: &[Stack]) {
+        for (stack, intent) in &mut self.intents {
+            if writes.contains(stack) {
+                intent.unreviewed.clear();
+            }
+        }
         for stack in Stack::ALL {
             if self.is_converged(stack)
                 && let Some(intent) = self.intents.get_mut(&stack)

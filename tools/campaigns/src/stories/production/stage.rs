@@ -16,7 +16,7 @@ use base64::{Engine as _, prelude::BASE64_STANDARD};
 use serde_json::json;
 
 use super::event::{Event, Line, Stack};
-use super::judge::{self, Step};
+use super::judge::{self, APPLY_ACCOUNT, Call, Step};
 use super::situation::Situation;
 use super::weights::Weights;
 use crate::stories::api::{ASHLAR, CORE};
@@ -28,6 +28,9 @@ use crate::stories::team::User;
 use crate::stories::verdict::Verdict;
 
 const KEY_SECRET: &str = "state-keys";
+/// The Secrets with the write key, and with a setting that every apply inherits.
+const WRITE_SECRET: &str = "write-key";
+const INHERITED_SECRET: &str = "inherited";
 
 pub(super) struct Stage<'a> {
     name: String,
@@ -82,7 +85,15 @@ impl<'a> Stage<'a> {
     fn onboard(&self) -> Result<()> {
         let testbed = self.environment.testbed;
         let mut onboard = testbed.plugin_command(&self.name);
-        onboard.args(["onboard", &self.name, "--secret", KEY_SECRET]);
+        onboard.args([
+            "onboard",
+            &self.name,
+            "--secret",
+            KEY_SECRET,
+            "--secret",
+            INHERITED_SECRET,
+        ]);
+        onboard.args(["--apply-account", APPLY_ACCOUNT, "--apply-secret", WRITE_SECRET]);
         for user in User::TEAM {
             let subject = format!("user:{}", user.username());
             onboard.args(["--editor", &subject, "--approver", &subject]);
@@ -97,6 +108,13 @@ impl<'a> Stage<'a> {
                 .arg(manifest),
         )?;
 
+        for (name, value) in [
+            (WRITE_SECRET, self.now.write_key()),
+            (INHERITED_SECRET, "version-0".to_owned()),
+        ] {
+            let secret = json!({"metadata": {"name": name}, "stringData": {"value": value}});
+            self.api.post(&self.core("secrets"), &secret)?;
+        }
         let key = json!({"metadata": {"name": KEY_SECRET}, "stringData": {"first": BASE64_STANDARD.encode([7; 32])}});
         self.api.post(&self.core("secrets"), &key)
     }
@@ -124,21 +142,30 @@ impl<'a> Stage<'a> {
         self.settle()?;
         let log = self.world.log_from(self.log_lines)?;
         self.log_lines += log.len();
-        let changes = log
-            .iter()
-            .filter(|entry| entry.event == "start" && entry.is_change());
-        let writes =
-            changes.filter_map(|entry| Stack::ALL.into_iter().find(|stack| stack.name() == entry.key));
+        let started = log.into_iter().filter(|entry| entry.event == "start");
+        let calls = Vec::from_iter(started.map(|entry| Call {
+            stack: Stack::ALL.into_iter().find(|stack| stack.name() == entry.key),
+            is_change: entry.is_change(),
+            account: entry.account,
+            key: entry.access_key,
+        }));
+        let writes = Vec::from_iter(
+            calls
+                .iter()
+                .filter(|call| call.is_change)
+                .filter_map(|call| call.stack),
+        );
 
         self.steps.push(Step {
             line,
             now: self.now.clone(),
-            writes: writes.collect(),
+            writes: writes.clone(),
+            calls,
             failures: std::mem::take(&mut self.new_failures),
             stopped_jobs,
             leftovers: None,
         });
-        self.now.note_applied();
+        self.now.note_applied(&writes);
         Ok(())
     }
 

@@ -11,6 +11,7 @@ pub(super) enum Topic {
     Hangs,
     Quota,
     Deletion,
+    Identity,
 }
 
 #[derive(Default)]
@@ -21,7 +22,7 @@ impl generator::Weights for Weights {
     type Situation = Situation;
     type Topic = Topic;
 
-    const TOPICS: &[Topic] = &[Topic::Hangs, Topic::Quota, Topic::Deletion];
+    const TOPICS: &[Topic] = &[Topic::Hangs, Topic::Quota, Topic::Deletion, Topic::Identity];
     const TOPIC_DRAWS: usize = 1;
     const FOCUS: usize = 3;
     const ATTEMPTS: Option<usize> = Some(6);
@@ -43,6 +44,13 @@ impl generator::Weights for Weights {
             (Topic::Changes, 2, "check DISRUPTION"),
             (Topic::Changes, 2, "check --drift a|b|c DISRUPTION"),
             (Topic::Changes, 1, "restart"),
+            (Topic::Changes, when(now.uses_identity, 1), "rotate"),
+            (Topic::Identity, when(now.uses_identity, 2), "rotate --inherited"),
+            (
+                Topic::Identity,
+                when(now.uses_identity, 2),
+                "switch-identity a|b|c --as alice|bob",
+            ),
             (Topic::Hangs, 2, "hang a|b|c"),
             (Topic::Hangs, when(is_hanging, 2), "release"),
             (Topic::Hangs, if is_hanging { 3 } else { 1 }, "kill"),
@@ -65,6 +73,10 @@ impl generator::Weights for Weights {
         } else {
             format!("{option} {delay}")
         })
+    }
+
+    fn opening(random: &mut Random<Topic>) -> Option<&'static str> {
+        (random.below(4) > 0).then_some("apply-identity")
     }
 
     fn accept(&mut self, _: &mut Random<Topic>, line: Line, now: &Situation) -> Option<Line> {

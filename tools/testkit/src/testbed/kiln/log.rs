@@ -26,6 +26,10 @@ pub struct Entry {
     pub region: String,
     /// The host in the provider's configuration or environment.
     pub host: String,
+    /// The ServiceAccount whose token the provider has in `KILN_TOKEN_FILE`.
+    pub account: String,
+    /// The provider's `KILN_ACCESS_KEY`.
+    pub access_key: String,
     /// The operation, such as `create` or `read`.
     pub op: String,
     /// The type of the resource, data source or action.

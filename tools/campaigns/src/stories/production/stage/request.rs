@@ -11,9 +11,10 @@ use ashlar_testkit::testbed::kiln;
 use rustix::process::Signal;
 use serde_json::{Value, json};
 
-use super::{KEY_SECRET, Stage};
+use super::{INHERITED_SECRET, KEY_SECRET, Stage, WRITE_SECRET};
 use crate::stories::api::{make_run_due, object};
 use crate::stories::production::event::{Disruption, Event, Line, Stack};
+use crate::stories::production::judge::{ACCOUNT, APPLY_ACCOUNT};
 use crate::stories::production::situation::{Intent, Situation};
 use crate::stories::team::User;
 
@@ -21,7 +22,13 @@ impl Stage<'_> {
     /// `before` is the situation before the event.
     pub(super) fn request(&mut self, line: &Line, before: &Situation) -> Result<()> {
         match &line.event {
-            Event::Begin | Event::Kill => Ok(()),
+            Event::Begin | Event::Kill | Event::ApplyIdentity => Ok(()),
+            Event::SwitchIdentity { stack } => {
+                let manifest = self.manifest(*stack, &self.now.intents[stack]);
+                self.apply(line.user, [manifest], &[]).map(drop)
+            }
+            Event::Rotate { inherited: false } => self.set_secret(WRITE_SECRET, &self.now.write_key()),
+            Event::Rotate { inherited: true } => self.change_inherited_secret(),
             Event::Edit { stacks, .. } => {
                 let manifests = stacks
                     .iter()
@@ -89,16 +96,42 @@ impl Stage<'_> {
         })
     }
 
+    fn set_secret(&self, name: &str, value: &str) -> Result<()> {
+        let path = self.core(&format!("secrets/{name}"));
+        self.api.patch(&path, &json!({"stringData": {"value": value}}))
+    }
+
+    /// Returns when every Workspace has seen the change.
+    fn change_inherited_secret(&mut self) -> Result<()> {
+        let digests = |stage: &Self| -> Result<Vec<Value>> {
+            let paths = stage.now.workspaces.keys().map(|stack| stage.workspace(*stack));
+            paths
+                .map(|path| Ok(stage.api.get(&path)?["status"]["inputs"]["digest"].take()))
+                .collect()
+        };
+
+        let before = digests(self)?;
+        self.set_secret(
+            INHERITED_SECRET,
+            &format!("version-{}", self.now.inherited_version),
+        )?;
+        self.wait_for("read the Secret", |stage| {
+            Ok(digests(stage)?.iter().zip(&before).all(|(new, old)| new != old))
+        })
+    }
+
     fn manifest(&self, stack: Stack, intent: &Intent) -> Value {
         let glaze = intent.glaze().unwrap_or_default();
         let pot = format!(
             "resource \"kiln_pot\" \"it\" {{\n  name = {:?}\n  glaze = {glaze:?}\n}}\n",
             stack.name()
         );
-        let spec = json!({
+        let from_secret = |name, secret| json!({"name": name, "valueFrom": {"secretKeyRef": {"name": secret, "key": "value"}}});
+        let mut spec = json!({
             "source": kiln::source(&pot),
-            "env": [{"name": "KILN_DIR", "value": self.world.path()}],
-            "serviceAccountName": "terraform",
+            "env": [{"name": "KILN_DIR", "value": self.world.path()}, from_secret("COLOUR", INHERITED_SECRET)],
+            "credentialFiles": [{"name": "token", "env": "KILN_TOKEN_FILE", "serviceAccountToken": {"audience": "kiln"}}],
+            "serviceAccountName": ACCOUNT,
             "state": {"encryption": {"secretRef": {"name": KEY_SECRET}, "activeKey": "first"}},
             "approval": {"policy": "Auto"},
             "deletionPolicy": "Destroy",
@@ -106,6 +139,10 @@ impl Stage<'_> {
             "interval": "2400h",
             "retryInterval": "1h",
         });
+        if intent.has_identity {
+            let env = [from_secret("KILN_ACCESS_KEY", WRITE_SECRET)];
+            spec["applyIdentity"] = json!({"serviceAccountName": APPLY_ACCOUNT, "env": env});
+        }
         object("Workspace", stack.name(), &spec)
     }
 
@@ -151,6 +188,7 @@ impl Stage<'_> {
 
         let is_edit_by_user = |line: &Line| match &line.event {
             Event::Edit { stacks, .. } => stacks.contains(&stack) && line.user == user,
+            Event::SwitchIdentity { stack: switched } => *switched == stack && line.user == user,
             _ => false,
         };
         let has_edited = self.steps.iter().any(|step| is_edit_by_user(&step.line));
