@@ -27,9 +27,18 @@ const CHART_POLICIES: [&str; 2] = ["-two-person/", "-confirm-destroys/"];
 /// Runs the guide's `onboard` command with `more` options, and creates the encryption key. `role_prefix` is that of the
 /// chart's ClusterRoles.
 pub fn onboard(bench: &Bench, namespace: &str, role_prefix: &str, more: &[&str]) -> Result<()> {
+    let manifests = onboard_manifests(bench, namespace, role_prefix, more)?;
+    bench.kubectl_with(&["create", "--validate=false", "--filename=-"], &manifests)?;
+
+    let key = json!({"metadata": {"name": KEY_SECRET}, "stringData": {"first": "test-only".repeat(4)}});
+    Api::of(&bench.kubeconfig).post(&format!("/api/v1/namespaces/{namespace}/secrets"), &key)
+}
+
+/// The output of the guide's `onboard` command with `more` options, without the outputs Secret of the guide's Workspace.
+pub fn onboard_manifests(bench: &Bench, namespace: &str, role_prefix: &str, more: &[&str]) -> Result<String> {
     let page = fs::read_to_string(layout::root().join("docs/production.md"))?;
     let (_, rest) = page
-        .split_once("kubectl ashlar onboard team-a --create-namespace")
+        .split_once("kubectl ashlar onboard team-a-infra --create-namespace")
         .context("the guide has no such command")?;
     let options = rest.split_whitespace().take_while(|word| *word != "|");
 
@@ -37,13 +46,9 @@ pub fn onboard(bench: &Bench, namespace: &str, role_prefix: &str, more: &[&str])
     command
         .arg0("kubectl-ashlar")
         .args(["onboard", namespace, "--role-prefix", role_prefix])
-        .args(options.filter(|word| *word != "\\"))
+        .args(options.filter(|word| *word != "\\" && !word.starts_with("--output-secret=")))
         .args(more);
-    let manifests = process::output(&mut command)?;
-    bench.kubectl_with(&["create", "--validate=false", "--filename=-"], &manifests)?;
-
-    let key = json!({"metadata": {"name": KEY_SECRET}, "stringData": {"first": "test-only".repeat(4)}});
-    Api::of(&bench.kubeconfig).post(&format!("/api/v1/namespaces/{namespace}/secrets"), &key)
+    process::output(&mut command)
 }
 
 /// The options with which kubectl acts as the [`developer`].

@@ -3,6 +3,7 @@
 //! Each test installs the chart cluster-wide, as a user would, so the tests run one at a time.
 
 mod adoption;
+mod apply_identity;
 mod aws;
 mod checkout;
 mod checks;

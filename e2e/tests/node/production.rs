@@ -1,15 +1,18 @@
-//! Follows `docs/production.md` with `values-production.yaml`, against moto.
+//! Follows `docs/production.md` with `values-production.yaml`, against moto and a token service that checks subjects.
 //!
 //! The commands run as printed. The test adds only the node's chart values, the mock's endpoints and each command's user.
 
 use std::fs;
+use std::net::SocketAddr;
 use std::os::unix::fs::symlink;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use anyhow::{Context, Result, ensure};
+use ashlar_testkit::cluster::Api;
 use ashlar_testkit::layout;
 use ashlar_testkit::testbed::moto::Moto;
+use ashlar_testkit::testbed::token_service::{Role, TokenService};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -18,6 +21,8 @@ use crate::aws::start_moto;
 use crate::environment::{apply_manifest, get, kubectl, variable};
 use crate::installation::Installation;
 
+const READ_ROLE: &str = "team-a-read";
+const WRITE_ROLE: &str = "team-a-write";
 const ADMINISTRATOR: &str = "";
 const ALICE: &str = "--as=alice --as-group=developers --as-group=sre";
 const BOB: &str = "--as=bob --as-group=developers --as-group=sre";
@@ -49,13 +54,20 @@ fn long_production_guide_works_as_printed() -> Result<()> {
     define_monitoring_kinds()?;
     guide.run(ADMINISTRATOR, "docker build")?;
     guide.run(ADMINISTRATOR, "helm install")?;
+    kubectl("create namespace team-a")?;
     guide.run(ADMINISTRATOR, "onboard")?;
     guide.run(ADMINISTRATOR, "create secret")?;
 
-    guide.save_workspace(&moto)?;
+    let aws = guide.create_roles(&moto)?;
+    guide.save_workspace(&moto, &aws)?;
     guide.run(ALICE, "apply")?;
     assert!(!guide.attempt(ALICE, "approve")?.status.success());
+    assert_eq!(roles_since(&aws, 0)?, [READ_ROLE]);
+    let planned = aws.calls().len();
     guide.run(BOB, "approve")?;
+    assert_eq!(roles_since(&aws, planned)?, [WRITE_ROLE]);
+    let applied = aws.calls().len();
+    assert!(get("-n team-a secret orders")?["data"]["arn"].is_string());
     ensure_a_job_applied_with_the_approval_of_bob()?;
 
     guide.run(ADMINISTRATOR, "backup")?;
@@ -64,11 +76,26 @@ fn long_production_guide_works_as_printed() -> Result<()> {
 
     guide.tag = "shell";
     guide.run(ADMINISTRATOR, "helm upgrade")?;
-    let pulls = kubectl("-n team-a get events --field-selector=reason=Pulled")?;
+    let pulls = kubectl("-n team-a-infra get events --field-selector=reason=Pulled")?;
     assert!(pulls.contains("localhost/ashlar:shell"), "{pulls}");
     kubectl("get planpolicy ashlar-two-person")?;
+    assert_eq!(roles_since(&aws, applied)?, [READ_ROLE]);
+    assert!(
+        aws.calls()[applied..]
+            .iter()
+            .any(|call| call.action == "GetTopicAttributes")
+    );
     assert_eq!(guide.blocks, [""; 0], "the test skips these blocks");
     Ok(())
+}
+
+/// The roles of the calls from this index on. Fails if one was denied.
+fn roles_since(aws: &TokenService, start: usize) -> Result<Vec<String>> {
+    let calls = aws.calls().split_off(start);
+    ensure!(calls.iter().all(|call| call.is_allowed), "{calls:#?}");
+    let mut roles = Vec::from_iter(calls.into_iter().map(|call| call.role));
+    roles.dedup();
+    Ok(roles)
 }
 
 /// Stands in for the CRDs of the Prometheus Operator.
@@ -90,16 +117,16 @@ fn define_monitoring_kinds() -> Result<()> {
 }
 
 fn ensure_a_job_applied_with_the_approval_of_bob() -> Result<()> {
-    let approvers = kubectl("-n team-a get runs --output=jsonpath={..approval.approvers[*].username}")?;
+    let approvers = kubectl("-n team-a-infra get runs --output=jsonpath={..approval.approvers[*].username}")?;
     assert_eq!(approvers, "bob");
     // The operator deletes a finished Job, but its events remain.
-    let events = kubectl("-n team-a get events --field-selector=reason=SuccessfulCreate")?;
+    let events = kubectl("-n team-a-infra get events --field-selector=reason=SuccessfulCreate")?;
     ensure!(events.contains("job/orders-apply-"), "{events}");
     Ok(())
 }
 
 fn ensure_the_backup_has_the_encrypted_state_and_no_key(guide: &Guide) -> Result<()> {
-    let secret = get("-n team-a secret tfstate-default-orders")?;
+    let secret = get("-n team-a-infra secret tfstate-default-orders")?;
     let state = secret["data"]["tfstate"]
         .as_str()
         .context("the Secret has no state")?;
@@ -132,8 +159,7 @@ impl Guide {
         let page = fs::read_to_string(layout::root().join("docs/production.md"))?;
         let blocks = page.split("```").skip(1).step_by(2).map(str::to_owned);
         let guide = Self {
-            // moto does not evaluate the trust policy.
-            blocks: blocks.filter(|block| !block.starts_with("json\n")).collect(),
+            blocks: blocks.collect(),
             tag: "production",
             home: tempfile::tempdir()?,
             installation: Installation::prepare()?,
@@ -158,14 +184,37 @@ impl Guide {
         Some(body)
     }
 
-    fn save_workspace(&mut self, moto: &Moto) -> Result<()> {
+    /// Starts a token service with the guide's two trust policies.
+    fn create_roles(&mut self, moto: &Moto) -> Result<TokenService> {
+        let mut roles = Vec::new();
+        for name in [READ_ROLE, WRITE_ROLE] {
+            let statement: Value =
+                serde_json::from_str(&self.take("json").context("expected a trust policy")?)?;
+            let condition = |key: &str| {
+                statement["Condition"]["StringEquals"][key]
+                    .as_str()
+                    .unwrap_or_default()
+                    .to_owned()
+            };
+            roles.push(Role {
+                name: name.to_owned(),
+                subject: condition("ISSUER:sub"),
+                audience: condition("ISSUER:aud"),
+                may_write: name == WRITE_ROLE,
+            });
+        }
+        let api = Api::of(Path::new(&variable("KUBECONFIG")?));
+        TokenService::start(SocketAddr::new(moto.address.ip(), 0), api, roles, moto.address)
+    }
+
+    fn save_workspace(&mut self, moto: &Moto, aws: &TokenService) -> Result<()> {
         let mut manifest: Value = serde_saphyr::from_str(&self.take("yaml").context("expected a manifest")?)?;
         let env = manifest["spec"]["env"]
             .as_array_mut()
             .context("the Workspace has no env")?;
         env.extend(
             moto.web_identity_env()
-                .map(|(name, value)| json!({"name": name, "value": value})),
+                .map(|(name, value)| json!({"name": name, "value": value.replace(&moto.url, &aws.url())})),
         );
         Ok(fs::write(self.path("workspace.yaml"), manifest.to_string())?)
     }
@@ -214,11 +263,11 @@ impl Drop for Guide {
     )]
     fn drop(&mut self) {
         for line in [
-            "-n team-a get workspaces,runs,pods",
-            "-n team-a get events --field-selector=type=Warning,reason!=MissingClusterDNS",
-            "-n team-a delete workspaces --all --timeout=1m",
-            "-n team-a delete secrets --all",
-            "delete namespace team-a --timeout=2m",
+            "-n team-a-infra get workspaces,runs,pods",
+            "-n team-a-infra get events --field-selector=type=Warning,reason!=MissingClusterDNS",
+            "-n team-a-infra delete workspaces --all --timeout=1m",
+            "-n team-a-infra delete secrets --all",
+            "delete namespace team-a team-a-infra --timeout=2m",
             // Helm does not own the policy before the first upgrade.
             "delete planpolicy ashlar-two-person",
         ] {

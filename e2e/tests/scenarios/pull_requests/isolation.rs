@@ -1,5 +1,6 @@
 //! What a preview receives and what it leaves untouched, and whether its digest still equals that of the real plan.
 
+mod apply_identity;
 mod dependents;
 mod flux;
 mod forks;

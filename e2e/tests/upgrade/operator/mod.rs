@@ -1,5 +1,6 @@
 //! The current operator continues the approvals, Operations, Jobs and interrupted applies of an earlier one.
 
+pub(crate) mod apply_identity;
 pub(crate) mod bookkeeping;
 pub(crate) mod change_reviews;
 pub(crate) mod checks;

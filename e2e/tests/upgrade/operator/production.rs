@@ -32,6 +32,8 @@ pub(crate) fn check(build: &Build, set: &Path) -> Result<()> {
     cluster.install_crd(&crd(build)?)?;
     let objects = restore(&cluster, &fixture)?;
     production::install_chart(&cluster, &set.join("interface").join(VALUES_FILE))?;
+    // This policy is newer than the recorded approvals.
+    cluster.get("validatingadmissionpolicybinding", "ashlar-job-tokens")?;
     let upgrade = Upgrade::open(&cluster, &fixture, objects)?;
     renew_lock(&upgrade)?;
     let _operator = cluster.start_operator()?;

@@ -77,6 +77,8 @@ enum Case {
     Comparison,
     /// A reusable Job with its assigned runs, and their reports after its end.
     ReusableJob,
+    /// A pending plan with an apply identity, and a plan that this identity has contradicted.
+    ApplyIdentity,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -122,6 +124,7 @@ fn main() -> Result<()> {
             Case::Failures => operator::failures::record,
             Case::Comparison => operator::comparison::record,
             Case::ReusableJob => operator::reusable_job::record,
+            Case::ApplyIdentity => operator::apply_identity::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

@@ -1,4 +1,4 @@
-//! The sets `v12` to `v15`, whose formats belong to no release yet.
+//! The sets `v12` to `v16`, whose formats belong to no release yet.
 
 use anyhow::Result;
 
@@ -39,4 +39,10 @@ fn upgrade_v15_a_reusable_job_takes_its_assigned_runs() -> Result<()> {
 #[test]
 fn upgrade_v15_the_reports_of_a_reusable_job_are_read() -> Result<()> {
     run("v15/reusable-job", operator::reusable_job::check_ended)
+}
+
+// Guards: format v16/apply-identity
+#[test]
+fn upgrade_v16_plans_with_an_apply_identity_keep_their_effect() -> Result<()> {
+    run("v16/apply-identity", operator::apply_identity::check)
 }

@@ -111,6 +111,11 @@ pub(super) const EXCEPTIONS: &[(&[&str], Exception, &str)] = &[
         "a valid example needs a Pod; the scenarios of checks cover a missing image and a failing command",
     ),
     (
+        &["Workspace.applyIdentity.", "outputs.namespace"],
+        Unchecked,
+        "a valid example needs the production values; the scenarios of apply identities make these typos",
+    ),
+    (
         &["outputs.shareWith[]"],
         Unchecked,
         "a warning would tell tenants which namespaces exist; the dependent Workspace reports the missing entry",

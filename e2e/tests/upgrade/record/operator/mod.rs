@@ -1,5 +1,6 @@
 //! Records what the operator stores for approvals, Operations, Jobs and the features that depend on a state's history.
 
+pub(crate) mod apply_identity;
 pub(crate) mod bookkeeping;
 pub(crate) mod change_reviews;
 pub(crate) mod checks;

@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-const QUICK_MODULE: &str = r#"resource "terraform_data" "a" {}"#;
+pub(super) const QUICK_MODULE: &str = r#"resource "terraform_data" "a" {}"#;
 /// The recorder must pause the Job before this resource is created.
 const SLOW_MODULE: &str = r#"
 resource "terraform_data" "first" {}
@@ -34,7 +34,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     let cluster = Installation::without_chart(build)?;
     cluster.install_crd(&crd(build)?)?;
     production::install_chart(&cluster, &build.chart().join("values-production.yaml"))?;
-    onboard(&cluster)?;
+    onboard(&cluster, "")?;
     let operator = cluster.start_operator()?;
     let runner = cluster.start_job_runner()?;
 
@@ -43,7 +43,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
         (PENDING, QUICK_MODULE),
         (RUNNING, SLOW_MODULE),
     ] {
-        create_as_author(&cluster, name, module)?;
+        create_as_author(&cluster, name, module, &json!({}))?;
     }
     let digest = cluster.pending_digest(APPROVED)?;
     cluster.pending_digest(PENDING)?;
@@ -68,20 +68,23 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
 }
 
 /// Creates the ServiceAccount and the encryption key, as the production guide does.
-fn onboard(cluster: &Installation) -> Result<()> {
-    let command = format!("onboard {NAMESPACE} --secret state-keys");
+pub(super) fn onboard(cluster: &Installation, options: &str) -> Result<()> {
+    let command = format!("onboard {NAMESPACE} --secret state-keys {options}");
     cluster.submit(&["apply"], &cluster.user(REVIEWER).plugin(&command)?)?;
     create_secret(cluster, "state-keys", &format!("first={}", "test-only".repeat(4)))
 }
 
 /// Waits until the admission policy that records authors is in effect, and creates the Workspace.
-fn create_as_author(cluster: &Installation, name: &str, module: &str) -> Result<()> {
-    let spec = json!({
+pub(super) fn create_as_author(cluster: &Installation, name: &str, module: &str, more: &Value) -> Result<()> {
+    let mut spec = json!({
         "serviceAccountName": "terraform",
         "source": {"inline": {"files": {"main.tf": module}}},
         "state": encrypted(),
         "approval": {"policy": "Auto"},
     });
+    for (field, value) in more.as_object().into_iter().flatten() {
+        spec[field] = value.clone();
+    }
     let author = cluster.user(AUTHOR);
 
     poll("authors are recorded", || {
@@ -103,7 +106,7 @@ fn wait_until_finished(cluster: &Installation) -> Result<()> {
 }
 
 /// The PlanPolicy of `approvals.twoPerson` belongs to the chart, but the recorded plans name its UID.
-fn list(cluster: &Installation) -> Result<Vec<Value>> {
+pub(super) fn list(cluster: &Installation) -> Result<Vec<Value>> {
     let lists = [
         objects::list_with_owners(cluster, &format!("{KINDS},pods"))?,
         cluster.list(&ADMISSION_POLICIES)?,
