@@ -95,6 +95,21 @@ spec:
               mac:
                 description: "Authentication code over this object, except its obstacles. For internal use: if it does not match, the operator discards the status."
                 type: string
+              manifests:
+                description: >-
+                  Whether the pull request changes the Repository's `manifestPaths`. Absent until
+                  the operator has compared them.
+                properties:
+                  basis:
+                    description: Hash of the compared commits and paths. For internal use.
+                    type: string
+                  changed:
+                    description: True if a manifest changes, so that the commit status waits for a PlanRequest.
+                    type: boolean
+                required:
+                - basis
+                - changed
+                type: object
               mergeBase:
                 description: Latest commit that the head has in common with the target branch.
                 type: string
@@ -191,7 +206,7 @@ spec:
               workspaces:
                 description: >-
                   One entry for each Workspace that follows the target branch and has previews
-                  enabled.
+                  enabled, or whose manifest was submitted.
                 items:
                   description: The preview of a pull request for one Workspace.
                   properties:
@@ -366,7 +381,8 @@ spec:
                             description: >-
                               The digest that the Workspace's plan has after the merge, if nothing else
                               changes. A plan that uses unknown outputs of a dependency cannot be approved, and
-                              instead has an identifier that starts with `provisional:`.
+                              instead has an identifier that starts with `provisional:`. The plan of a PlanRequest
+                              has one that starts with `submitted:`.
                             type: string
                           drift:
                             description: Addresses of the first 10 resource instances that had changed outside Ashlar.
@@ -506,7 +522,7 @@ spec:
                           description: Details, without error messages or values.
                           type: string
                         phase:
-                          description: "`InProgress`, `AwaitingApproval`, `Blocked` (denied or rejected), `Failed`, `Applied`, `UpToDate` (nothing to apply) or `NotApplied` (`PlanOnly` or `Observe` mode, a partial plan, or the Workspace is gone). The last three are final."
+                          description: "`InProgress`, `AwaitingApproval`, `Blocked` (denied or rejected), `Failed`, `Applied`, `UpToDate` (nothing to apply), `NotApplied` (`PlanOnly` or `Observe` mode, a partial plan, or the Workspace is gone) or `NotTracked` (a submitted manifest). The last four are final."
                           enum:
                           - InProgress
                           - AwaitingApproval
@@ -515,13 +531,14 @@ spec:
                           - Applied
                           - UpToDate
                           - NotApplied
+                          - NotTracked
                           type: string
                       required:
                       - message
                       - phase
                       type: object
                     phase:
-                      description: "`Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file or planned input changes), `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it)."
+                      description: "`Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file or planned input changes), `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it). A submitted manifest can also give `NotPreviewed` (no plan shows its edits) or `Removed`."
                       enum:
                       - Pending
                       - Waiting
@@ -531,6 +548,8 @@ spec:
                       - Planned
                       - Denied
                       - Failed
+                      - NotPreviewed
+                      - Removed
                       type: string
                     plan:
                       description: The plan, if the phase is `Planned` or `Denied`.
@@ -605,7 +624,8 @@ spec:
                           description: >-
                             The digest that the Workspace's plan has after the merge, if nothing else
                             changes. A plan that uses unknown outputs of a dependency cannot be approved, and
-                            instead has an identifier that starts with `provisional:`.
+                            instead has an identifier that starts with `provisional:`. The plan of a PlanRequest
+                            has one that starts with `submitted:`.
                           type: string
                         drift:
                           description: Addresses of the first 10 resource instances that had changed outside Ashlar.
@@ -686,6 +706,46 @@ spec:
                     run:
                       description: Name of the Run with the log and the diagnostics.
                       type: string
+                    submission:
+                      description: Set if the preview is that of a PlanRequest. It cannot be approved.
+                      properties:
+                        destroys:
+                          description: Number of resources that the deletion of a removed Workspace destroys.
+                          format: int64
+                          type: integer
+                        new:
+                          description: True if the Workspace does not exist.
+                          type: boolean
+                        notPreviewed:
+                          description: >-
+                            Edited fields and objects that the plan does not reflect, such as
+                            `spec.serviceAccountName` or `Secret/token`.
+                          items:
+                            type: string
+                          type: array
+                        planRequest:
+                          description: Name of the PlanRequest.
+                          type: string
+                      required:
+                      - planRequest
+                      type: object
+                    unpreviewedEdits:
+                      description: The CRD shows the description of this field's type instead of this comment.
+                      properties:
+                        acceptedBy:
+                          description: User who accepted the edits.
+                          type: string
+                        hash:
+                          description: Hash of the list. For internal use.
+                          type: string
+                        listedAt:
+                          description: Time at which the list was first reported. Only a later Operation accepts it.
+                          format: date-time
+                          type: string
+                      required:
+                      - hash
+                      - listedAt
+                      type: object
                     usesOtherFiles:
                       description: >-
                         True if the plan uses files of the target branch that the Workspace does not

@@ -107,6 +107,63 @@ spec:
                       rule: >-
                         self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$') && duration(self) >=
                         duration('1s') && duration(self) <= duration('8760h')
+                  manifestIdentity:
+                    description: The CRD shows the description of this field's type instead of this comment.
+                    properties:
+                      configRefs:
+                        description: >-
+                          ProviderConfigs and ClusterProviderConfigs with the providers' credentials, at
+                          most one per provider.
+                        items:
+                          description: Each entry refers to one ProviderConfig or ClusterProviderConfig.
+                          properties:
+                            kind:
+                              default: ProviderConfig
+                              description: "`ProviderConfig` (the default), in the Workspace's namespace, or `ClusterProviderConfig`."
+                              enum:
+                              - ProviderConfig
+                              - ClusterProviderConfig
+                              type: string
+                            name:
+                              description: Name of the object.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      serviceAccountName:
+                        description: >-
+                          ServiceAccount that reads the objects that the manifest refers to, and is the
+                          identity of providers.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                          optionalOldSelf: true
+                          rule: >-
+                            (oldSelf.hasValue() && oldSelf.value() == self) ||
+                            self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    required:
+                    - serviceAccountName
+                    type: object
+                  manifestPaths:
+                    description: >-
+                      Directories and files with the manifests of this namespace's Workspaces, such
+                      as `deploy`. If a pull request changes one, its commit status is pending until CI
+                      submits the rendered manifests. If empty, manifests are not previewed.
+                    items:
+                      maxLength: 512
+                      minLength: 1
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                   maxOpen:
                     default: 20
                     description: >-

@@ -51,7 +51,7 @@ concurrency:
   # Maximum number of concurrent source downloads, and of state replica checks, per operator replica, apart from the
   # reserve for namespaces below their share.
   fetch: 4
-  # Maximum number of concurrent previews of pull requests per replica, apart from the reserve for namespaces below
+  # Maximum number of concurrent previews and submitted plans per replica, apart from the reserve for namespaces below
   # their share. Previews do not count against `concurrency.plan`.
   preview: 4
 
@@ -283,7 +283,7 @@ notifications:
   # are posted.
   address: ""
 
-# Requirements for previews of pull requests, which plan code that has not been reviewed.
+# Requirements for previews of pull requests and for submitted plans, which run code that has not been reviewed.
 previews:
   # Preview only Workspaces that set `serviceAccountName` or `configRefs` in `spec.pullRequests`. If false, the previews
   # of other Workspaces use the Workspace's credentials.

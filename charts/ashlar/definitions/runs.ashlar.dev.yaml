@@ -302,6 +302,13 @@ spec:
                 items:
                   description: An error or warning of a run.
                   properties:
+                    file:
+                      description: Path of the file that it refers to, relative to the root module.
+                      type: string
+                    line:
+                      description: Number of the line in that file.
+                      format: int64
+                      type: integer
                     message:
                       description: Summary, location and detail, in at most 2,000 bytes.
                       type: string

@@ -1441,7 +1441,7 @@ spec:
                 description: >-
                   Plans the pull requests that change this Workspace's files. Everyone who can
                   push a branch can then use the previews' credentials and read the state. If
-                  omitted, pull requests are not previewed.
+                  omitted, only manifests that CI submits for a pull request are previewed.
                 properties:
                   configRefs:
                     description: >-

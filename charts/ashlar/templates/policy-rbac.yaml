@@ -25,7 +25,7 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
-    resourceNames: [{{ $name }}-identity, {{ $name }}-identity-operations]
+    resourceNames: [{{ $name }}-identity, {{ $name }}-identity-operations, {{ $name }}-identity-plan-requests]
     verbs: [get]
   {{- if dig "gitops" "read" true $values }}
   # Their status shows whether the deletion of a Workspace is part of a rename or a move.

@@ -1,6 +1,6 @@
 {{- $values := include "ashlar.values" . | fromJson }}
 {{- if and .Values.rbac.create $values.clusterResources }}
-{{- range $role := list "viewer" "plan-viewer" "editor" "integrator" "approver" "state-admin" }}
+{{- range $role := list "viewer" "plan-viewer" "editor" "integrator" "approver" "state-admin" "submitter" "reporter" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -35,7 +35,21 @@ rules:
     resources: [workspaces]
     verbs: [cancel, cutover, import, resolve, state-move, state-remove, taint, untaint]
   {{- end }}
-  {{- if eq $role "state-admin" }}
+  {{- if has $role (list "editor" "submitter" "reporter") }}
+  # A user who submits a plan runs code with the identity that plans, and can read the Workspace's state and source.
+  - apiGroups: [ashlar.dev]
+    resources: [planrequests]
+    verbs: [get, list, watch, create, delete]
+  - apiGroups: [ashlar.dev]
+    resources: [workspaces]
+    verbs: [submit]
+  {{- end }}
+  {{- if eq $role "reporter" }}
+  # A report can complete the commit status of a pull request.
+  - apiGroups: [ashlar.dev]
+    resources: [repositories]
+    verbs: [report]
+  {{- else if eq $role "state-admin" }}
   - apiGroups: [ashlar.dev]
     resources: [workspaces]
     verbs: [force-unlock, recover, restore-state]

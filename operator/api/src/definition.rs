@@ -7,9 +7,11 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 
 use crate::{
-    ClusterProviderConfig, Notifier, Operation, Plan, PlanApproval, PlanPolicy, ProviderConfig, PullRequest,
-    Repository, Run, Workspace,
+    ClusterProviderConfig, Notifier, Operation, Plan, PlanApproval, PlanPolicy, PlanRequest, ProviderConfig,
+    PullRequest, Repository, Run, Workspace,
 };
+
+const PROPERTIES: &str = "/spec/versions/0/schema/openAPIV3Schema/properties";
 
 /// Returns all CustomResourceDefinitions as a YAML stream.
 pub fn crds() -> String {
@@ -24,7 +26,7 @@ pub fn to_yaml(document: &Json) -> String {
     serde_saphyr::to_string(&NativeNumbers(document)).unwrap_or_default()
 }
 
-fn definitions() -> [Json; 11] {
+fn definitions() -> [Json; 12] {
     [
         workspace(),
         definition::<Plan>(),
@@ -37,6 +39,7 @@ fn definitions() -> [Json; 11] {
         definition::<Repository>(),
         definition::<PullRequest>(),
         definition::<Notifier>(),
+        plan_request(),
     ]
 }
 
@@ -57,22 +60,44 @@ fn run() -> Json {
 /// The Workspace CRD, with a default status and with the rule that each variable has exactly one source.
 fn workspace() -> Json {
     let mut definition = definition::<Workspace>();
-    let schema = "/spec/versions/0/schema/openAPIV3Schema/properties";
 
-    if let Some(Json::Object(status)) = definition.pointer_mut(&format!("{schema}/status")) {
+    if let Some(Json::Object(status)) = definition.pointer_mut(&format!("{PROPERTIES}/status")) {
         // Without this default, kstatus, the library with which Flux waits for objects, reports a new object as reconciled.
         status.insert("default".to_owned(), json!({ "observedGeneration": -1 }));
     }
 
+    if let Some(spec) = definition.pointer_mut(&format!("{PROPERTIES}/spec")) {
+        require_variable_sources(spec);
+    }
+    definition
+}
+
+/// The PlanRequest CRD. It validates a proposed spec as the Workspace CRD does, but does not repeat its descriptions.
+fn plan_request() -> Json {
+    let mut definition = definition::<PlanRequest>();
+    let pointer = format!("{PROPERTIES}/spec/properties/manifest/properties/spec");
+    if let Some(spec) = definition.pointer_mut(&pointer) {
+        require_variable_sources(spec);
+        remove_descriptions(&mut spec["properties"]);
+    }
+    definition
+}
+
+fn remove_descriptions(schema: &mut Json) {
+    if let Json::Object(map) = schema {
+        map.retain(|key, value| key != "description" || !value.is_string());
+        map.values_mut().for_each(remove_descriptions);
+    }
+}
+
+fn require_variable_sources(spec: &mut Json) {
     for list in ["variables", "pullRequests/properties/variables"] {
-        let variable = format!("{schema}/spec/properties/{list}/items");
-        if let Some(Json::Object(variable)) = definition.pointer_mut(&variable) {
+        if let Some(Json::Object(variable)) = spec.pointer_mut(&format!("/properties/{list}/items")) {
             // This needs `oneOf` instead of a CEL rule, because CEL cannot access a field without a type, such as `value`.
             let alternatives = ["value", "hcl", "valueFrom"].map(|field| json!({ "required": [field] }));
             variable.insert("oneOf".to_owned(), json!(alternatives));
         }
     }
-    definition
 }
 
 /// Joins the lines of each description. Also removes `nullable`, so that the API server treats a null field, such as
@@ -149,6 +174,10 @@ mod tests {
                 let mut values = variants.chain([&field["default"]]).filter_map(Json::as_str);
                 if description.is_empty() || !values.all(|value| description.contains(value)) {
                     missing.push(path.clone());
+                }
+                // The Workspace CRD describes these fields.
+                if path == ".spec.manifest.spec" {
+                    continue;
                 }
                 walk(field, &path, missing);
                 walk(&field["items"], &path, missing);

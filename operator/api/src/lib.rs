@@ -6,7 +6,7 @@
 //! A [`Plan`] shows a diff and a [`Run`] records a plan or apply. A [`PlanApproval`] is one user's decision on a plan, and a
 //! [`PlanPolicy`] holds an administrator's rules. A [`ProviderConfig`] or [`ClusterProviderConfig`] holds shared credentials.
 //! An [`Operation`] repairs a state, a lock or a run. A [`Repository`] connects to a Git host, and a [`PullRequest`] shows the
-//! previews of one of its pull requests. A [`Notifier`] sends messages about Workspaces.
+//! previews of one of its pull requests. A [`PlanRequest`] previews local files or a manifest. A [`Notifier`] sends messages about Workspaces.
 //!
 //! [`crds`] generates the CustomResourceDefinitions from these types. Doc comments on fields become the text of
 //! `kubectl explain` and the field references in `docs`, so write them for users. Comments on enum variants are not shown
@@ -24,7 +24,7 @@
 //! | `integrations` | Repositories, the settings of previews, and Notifiers |
 //! | `status`, `reason` | A Workspace's status, and the reasons of conditions and events |
 //! | `plan`, `run`, `pull_request` | The records of what was planned and applied |
-//! | `operation` | The Operation kind |
+//! | `operation`, `plan_request` | The Operation and PlanRequest kinds |
 //! | `validation` | The status of the kinds that are validated but not reconciled |
 //! | `rules`, `definition` | The CEL validation rules, and the assembly of the CRDs |
 //! | `text` | Escaping, durations, and links to the console |
@@ -45,6 +45,7 @@ mod gate;
 mod integrations;
 mod operation;
 mod plan;
+mod plan_request;
 mod pull_request;
 mod reason;
 mod rules;
@@ -76,7 +77,7 @@ pub use integrations::notifier::{
     NotifierType,
 };
 pub use integrations::preview::{
-    PreviewSettings, RepositoryRef, ReviewRequirement, RunReviews, UpstreamOutputs,
+    PreviewIdentity, PreviewSettings, RepositoryRef, ReviewRequirement, RunReviews, UpstreamOutputs,
 };
 pub use integrations::repository::{
     CommentMode, ForkPolicy, GitProvider, HostUser, PullRequestSettings, Repository, RepositorySpec,
@@ -89,10 +90,16 @@ pub use plan::comparison::{DifferenceKind, PlanDifference, compare_plans};
 pub use plan::diff::{PlanDiff, PlanDiffError};
 pub use plan::object::{HistoryLimits, Plan, PlanRef, PlanSpec};
 pub use plan::review::{ApplyCode, ApplyReview, InputChange, PlanReview, PlannedProvisioner};
+pub use plan_request::fields::{ManifestEffect, objects_referenced_by};
+pub use plan_request::upload::{MAX_UPLOAD_BYTES, Upload, UploadError, UploadedFile};
+pub use plan_request::{
+    ManifestReport, PlanRequest, PlanRequestPhase, PlanRequestSpec, PlanRequestStatus, ProposedConfigMap,
+    ProposedManifest,
+};
 pub use pull_request::{
-    HostReview, MergeOutcome, MergePhase, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PreviewPhase, PreviewPlan,
-    PreviewResult, PublishedReport, PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus,
-    WorkspacePreview,
+    HostReview, ManifestComparison, MergeOutcome, MergePhase, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX,
+    PreviewPhase, PreviewPlan, PreviewResult, PublishedReport, PullRequest, PullRequestSpec,
+    PullRequestState, PullRequestStatus, SUBMITTED_PREFIX, Submission, UnpreviewedEdits, WorkspacePreview,
 };
 pub use reason::Reason;
 pub use run::{
@@ -118,7 +125,7 @@ pub use settings::source::{
     ConfigMapRef, FileText, GitRef, GitSource, Inline, ModuleCredential, OciRef, OciSource, SecretRef,
     Source, SourceKind, SourceRef,
 };
-pub use settings::state::{ContinuationStatus, StateEncryption, StateVersion};
+pub use settings::state::{ContinuationStatus, StateEncryption, StateVersion, default_state_suffix};
 pub use settings::variable::{EnvVariable, Format, InputKind, KeyRef, ValueSource, Variable, VariablesFrom};
 pub use status::{
     Basis, ChangeStatus, DeferredStatus, FailureStatus, InputsStatus, LockStatus, ModulePin, ObservedInput,
@@ -126,7 +133,7 @@ pub use status::{
     SourceFailure, SourceStatus, Standing, StateStatus, UncertainChange, WorkspaceStatus,
 };
 pub use text::console_url::ConsoleUrl;
-pub use text::escape::{escape_controls, escape_line, escape_message, escape_prose};
+pub use text::escape::{escape_controls, escape_line, escape_message, escape_prose, truncate_to};
 pub use text::interval::parse_duration;
 pub use validation::{PlanPolicyStatus, ValidationStatus};
 pub use workspace::{
@@ -146,7 +153,8 @@ pub const ALLOW_WORKSPACES: &str = "ashlar.dev/allow-workspaces";
 pub const ALLOW_APPLIES: &str = "ashlar.dev/allow-applies";
 /// The label of Plans, Runs, PlanApprovals and Operations that holds the UID of their Workspace.
 pub const WORKSPACE_LABEL: &str = "ashlar.dev/workspace-uid";
-/// The label of a preview's Plans and Runs that holds the UID of their PullRequest.
+/// The label of a preview's Plans and Runs that holds the UID of their PullRequest or PlanRequest. A PlanRequest with a report
+/// has it too.
 pub const PULL_REQUEST_LABEL: &str = "ashlar.dev/pull-request-uid";
 /// A new value triggers an immediate fetch and plan.
 pub const REQUESTED_AT: &str = "ashlar.dev/requestedAt";

@@ -22,6 +22,8 @@ use crate::{
 
 /// Starts the identifier that a provisional plan has instead of a digest. The API server rejects a PlanApproval for it.
 pub const PROVISIONAL_PREFIX: &str = "provisional:";
+/// Starts the identifier that a submitted plan has instead of a digest. The API server rejects a PlanApproval for it.
+pub const SUBMITTED_PREFIX: &str = "submitted:";
 
 /// Explains a provisional preview.
 pub const PROVISIONAL_NOTICE: &str = "This preview is provisional and cannot be approved, because an output of a dependency is \
@@ -111,9 +113,13 @@ pub struct PullRequestStatus {
     /// True if the head is in another repository.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fork: bool,
-    /// One entry for each Workspace that follows the target branch and has previews enabled.
+    /// One entry for each Workspace that follows the target branch and has previews enabled, or whose manifest was
+    /// submitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub workspaces: Vec<WorkspacePreview>,
+    /// Whether the pull request changes the Repository's `manifestPaths`. Absent until the operator has compared them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub manifests: Option<ManifestComparison>,
     /// Latest review of each user. Reviews are read after the merge, and only for `spec.approval.pullRequestReviews`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reviews: Vec<HostReview>,
@@ -123,6 +129,15 @@ pub struct PullRequestStatus {
     /// Authentication code over this object, except its obstacles. For internal use: if it does not match, the operator discards the status.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mac: Option<String>,
+}
+
+/// The comparison of a pull request's manifests with those of its target branch.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+pub struct ManifestComparison {
+    /// Hash of the compared commits and paths. For internal use.
+    pub basis: String,
+    /// True if a manifest changes, so that the commit status waits for a PlanRequest.
+    pub changed: bool,
 }
 
 /// The state of a pull request on its host.
@@ -194,6 +209,7 @@ pub struct WorkspacePreview {
     pub name: String,
     /// `Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file or planned input changes),
     /// `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it).
+    /// A submitted manifest can also give `NotPreviewed` (no plan shows its edits) or `Removed`.
     pub phase: PreviewPhase,
     /// Hash of everything that the preview depends on. For internal use: if it changes, the operator plans again.
     pub basis: String,
@@ -233,6 +249,12 @@ pub struct WorkspacePreview {
     /// Name of the Run with the log and the diagnostics.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub run: Option<String>,
+    /// Set if the preview is that of a PlanRequest. It cannot be approved.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub submission: Option<Submission>,
+    /// The CRD shows the description of this field's type instead of this comment.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unpreviewed_edits: Option<UnpreviewedEdits>,
     /// User who allowed the preview of a fork's head commit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub allowed_by: Option<String>,
@@ -257,6 +279,46 @@ impl WorkspacePreview {
     pub fn is_provisional(&self) -> bool {
         self.plan.as_ref().is_some_and(PreviewPlan::is_provisional)
     }
+
+    /// Whether the preview is that of a submitted manifest whose Workspace does not exist.
+    pub fn is_for_new_workspace(&self) -> bool {
+        self.submission.as_ref().is_some_and(|found| found.new)
+    }
+
+    /// The submitted edits that the plan does not reflect.
+    pub fn not_previewed(&self) -> &[String] {
+        self.submission.as_ref().map_or(&[], |found| &found.not_previewed)
+    }
+}
+
+/// The acceptance of the head commit's edits that cannot be previewed, which `submission.notPreviewed` lists.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct UnpreviewedEdits {
+    /// Hash of the list. For internal use.
+    pub hash: String,
+    /// Time at which the list was first reported. Only a later Operation accepts it.
+    pub listed_at: Time,
+    /// User who accepted the edits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accepted_by: Option<String>,
+}
+
+/// The part of a preview that only a PlanRequest has.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct Submission {
+    /// Name of the PlanRequest.
+    pub plan_request: String,
+    /// True if the Workspace does not exist.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub new: bool,
+    /// Edited fields and objects that the plan does not reflect, such as `spec.serviceAccountName` or `Secret/token`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_previewed: Vec<String>,
+    /// Number of resources that the deletion of a removed Workspace destroys.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub destroys: Option<i64>,
 }
 
 /// The phase of a preview.
@@ -279,6 +341,10 @@ pub enum PreviewPhase {
     Denied,
     /// Planning failed.
     Failed,
+    /// A submitted manifest has edits that cannot be previewed, and no other changes.
+    NotPreviewed,
+    /// The Workspace's manifest is removed.
+    Removed,
 }
 
 /// A plan that a preview created. It cannot be applied.
@@ -286,7 +352,8 @@ pub enum PreviewPhase {
 #[serde(rename_all = "camelCase")]
 pub struct PreviewPlan {
     /// The digest that the Workspace's plan has after the merge, if nothing else changes. A plan that uses unknown outputs of
-    /// a dependency cannot be approved, and instead has an identifier that starts with `provisional:`.
+    /// a dependency cannot be approved, and instead has an identifier that starts with `provisional:`. The plan of a PlanRequest has
+    /// one that starts with `submitted:`.
     pub digest: String,
     /// Numbers of resources to create (+), update (~) and destroy (-).
     pub summary: String,
@@ -326,13 +393,19 @@ impl PreviewPlan {
     pub fn is_provisional(&self) -> bool {
         self.digest.starts_with(PROVISIONAL_PREFIX)
     }
+
+    /// Whether the plan has a digest that users can approve or reject.
+    pub fn has_digest(&self) -> bool {
+        !self.is_provisional() && !self.digest.starts_with(SUBMITTED_PREFIX)
+    }
 }
 
 /// The progress of a Workspace after the merge.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct MergeOutcome {
-    /// `InProgress`, `AwaitingApproval`, `Blocked` (denied or rejected), `Failed`, `Applied`, `UpToDate` (nothing to apply)
-    /// or `NotApplied` (`PlanOnly` or `Observe` mode, a partial plan, or the Workspace is gone). The last three are final.
+    /// `InProgress`, `AwaitingApproval`, `Blocked` (denied or rejected), `Failed`, `Applied`, `UpToDate` (nothing to apply),
+    /// `NotApplied` (`PlanOnly` or `Observe` mode, a partial plan, or the Workspace is gone) or `NotTracked` (a submitted
+    /// manifest). The last four are final.
     pub phase: MergePhase,
     /// Details, without error messages or values.
     pub message: String,
@@ -356,12 +429,17 @@ pub enum MergePhase {
     UpToDate,
     /// The Workspace will not apply the changes.
     NotApplied,
+    /// The operator cannot tell when a manifest reaches the cluster, so it does not follow the Workspace.
+    NotTracked,
 }
 
 impl MergePhase {
     /// Whether the phase no longer changes.
     pub fn is_final(self) -> bool {
-        matches!(self, Self::Applied | Self::UpToDate | Self::NotApplied)
+        matches!(
+            self,
+            Self::Applied | Self::UpToDate | Self::NotApplied | Self::NotTracked
+        )
     }
 }
 

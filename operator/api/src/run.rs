@@ -237,6 +237,12 @@ pub struct RunDiagnostic {
     pub severity: String,
     /// Summary, location and detail, in at most 2,000 bytes.
     pub message: String,
+    /// Path of the file that it refers to, relative to the root module.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
+    /// Number of the line in that file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<i64>,
     /// The lines that an error refers to. Absent for warnings, variable files, JSON, and files with a syntax error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<SourceExcerpt>,

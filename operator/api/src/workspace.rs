@@ -158,7 +158,7 @@ pub struct WorkspaceSpec {
     #[serde(default)]
     pub approval: Approval,
     /// Plans the pull requests that change this Workspace's files. Everyone who can push a branch can then use the previews'
-    /// credentials and read the state. If omitted, pull requests are not previewed.
+    /// credentials and read the state. If omitted, only manifests that CI submits for a pull request are previewed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pull_requests: Option<PreviewSettings>,
     /// Recurring periods in which applies may or may not start. If empty, they can start at any time. The windows of a
@@ -263,6 +263,24 @@ impl Workspace {
             .as_ref()
             .and_then(|internal| internal["suspension"].as_str());
         Some(record.unwrap_or(&condition.message))
+    }
+
+    /// `spec.state.secretSuffix`, or its default. Together with `spec.terraformWorkspace`, it selects the state.
+    pub fn state_suffix(&self) -> String {
+        let suffix = self
+            .spec
+            .state
+            .as_ref()
+            .and_then(|state| state.secret_suffix.clone());
+        suffix.unwrap_or_else(|| {
+            crate::settings::state::default_state_suffix(self.metadata.name.as_deref().unwrap_or_default())
+        })
+    }
+
+    /// Whether both Workspaces select the same state, if they are in one namespace.
+    pub fn shares_state_with(&self, other: &Self) -> bool {
+        self.spec.terraform_workspace == other.spec.terraform_workspace
+            && self.state_suffix() == other.state_suffix()
     }
 
     /// Whether `spec.suspend` is true, or a suspension continues although a sync has changed that field.

@@ -40,6 +40,7 @@ mod load;
 mod model;
 mod module;
 mod parse;
+pub mod paths;
 mod providers;
 mod rules;
 pub mod source;

@@ -79,7 +79,14 @@ pub(crate) fn without_pod(
     let is_overdue = now > deadline(job, check);
 
     let problem = match creation {
-        PodCreation::Rejected(cause) if age >= REJECTION_TIMEOUT || is_overdue => {
+        // The rejection can be temporary, such as a conflict while other Pods update the quota.
+        PodCreation::Rejected(cause) if is_overdue => {
+            format!(
+                "its check timed out after {:#}, before its Pod was accepted ({cause})",
+                timeout(check)
+            )
+        }
+        PodCreation::Rejected(cause) if age >= REJECTION_TIMEOUT => {
             format!(
                 "its Pod was rejected ({cause}). Adjust checks.resources, or the quota and admission rules of the namespace"
             )

@@ -27,11 +27,12 @@ impl IntegrationMetrics {
             previews: result_counters(
                 registry,
                 "ashlar_preview",
-                "Finished previews of pull requests, by result. A preview with checks is counted once they have decided",
+                "Finished previews of pull requests and PlanRequests, by result. A preview with checks is counted once they have decided",
                 &[
                     "unaffected",
                     "skipped",
                     "no_changes",
+                    "not_previewed",
                     "planned",
                     "denied",
                     "failed",
@@ -57,16 +58,17 @@ impl IntegrationMetrics {
         add(&self.notifications, "failed", failed);
     }
 
-    /// Ignores a preview that has not finished.
+    /// Ignores a preview that has not finished, and a removal, which needs no plan.
     pub fn record_preview(&self, phase: PreviewPhase) {
         let result = match phase {
-            PreviewPhase::Pending | PreviewPhase::Waiting => return,
+            PreviewPhase::Pending | PreviewPhase::Waiting | PreviewPhase::Removed => return,
             PreviewPhase::Unaffected => "unaffected",
             PreviewPhase::Skipped => "skipped",
             PreviewPhase::NoChanges => "no_changes",
             PreviewPhase::Planned => "planned",
             PreviewPhase::Denied => "denied",
             PreviewPhase::Failed => "failed",
+            PreviewPhase::NotPreviewed => "not_previewed",
         };
         add(&self.previews, result, 1);
     }

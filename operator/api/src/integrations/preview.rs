@@ -68,6 +68,21 @@ impl PreviewSettings {
     }
 }
 
+/// The identity with which a submitted manifest is planned, if its Workspace is new or has no identity for previews.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct PreviewIdentity {
+    /// ServiceAccount that reads the objects that the manifest refers to, and is the identity of providers.
+    #[schemars(length(min = 1, max = 253))]
+    #[x_kube(validation = rules::object_name())]
+    pub service_account_name: String,
+    /// ProviderConfigs and ClusterProviderConfigs with the providers' credentials, at most one per provider.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub config_refs: Vec<ProviderConfigRef>,
+}
+
 /// Reference to a Repository.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct RepositoryRef {

@@ -10,7 +10,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{rules, settings::source::SecretRef};
+use crate::{integrations::preview::PreviewIdentity, rules, settings::source::SecretRef};
 
 /// Location and credentials of the repository, and how its pull requests are handled.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
@@ -124,6 +124,15 @@ pub struct PullRequestSettings {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 100), regex(pattern = r"^[A-Za-z0-9][-A-Za-z0-9_./]*$"))]
     pub status_context: Option<String>,
+    /// Directories and files with the manifests of this namespace's Workspaces, such as `deploy`. If a pull request changes
+    /// one, its commit status is pending until CI submits the rendered manifests. If empty, manifests are not previewed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(min = 1, max = 512)))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub manifest_paths: Vec<String>,
+    /// The CRD shows the description of this field's type instead of this comment.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub manifest_identity: Option<PreviewIdentity>,
 }
 
 impl Default for PullRequestSettings {
@@ -135,6 +144,8 @@ impl Default for PullRequestSettings {
             comment: CommentMode::default(),
             max_open: default_max_open(),
             status_context: None,
+            manifest_paths: Vec::new(),
+            manifest_identity: None,
         }
     }
 }

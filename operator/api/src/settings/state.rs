@@ -3,8 +3,15 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 
 use crate::{rules, settings::source::SecretRef};
+
+/// The length limit of the suffix of a state Secret's name. Terraform's backend also stores the suffix as a label
+/// value.
+const MAX_SUFFIX_BYTES: usize = 63;
+/// How much of a name precedes the hash in a generated suffix.
+const MAX_SUFFIX_PREFIX_CHARS: usize = 50;
 
 /// Keys that encrypt the state, its journal and its history.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
@@ -50,4 +57,18 @@ pub struct ContinuationStatus {
     pub remainder: Option<String>,
     /// Authentication code over these fields. For internal use.
     pub mac: String,
+}
+
+/// The suffix of a Workspace's state Secret, which is normally its name. Terraform's backend cannot use a suffix that is
+/// too long or ends in a number, so such a name gets a hash: `app-1` becomes `app-1-h` and eight hexadecimal digits.
+pub fn default_state_suffix(name: &str) -> String {
+    let last_part = name.rsplit('-').next().unwrap_or_default();
+    let ends_in_number = last_part.bytes().all(|byte| byte.is_ascii_digit());
+    if name.len() <= MAX_SUFFIX_BYTES && !ends_in_number {
+        return name.to_owned();
+    }
+
+    let hash = format!("{:x}", Sha256::digest(name));
+    let head: String = name.chars().take(MAX_SUFFIX_PREFIX_CHARS).collect();
+    format!("{}-h{hash:.8}", head.trim_end_matches(['-', '.']))
 }

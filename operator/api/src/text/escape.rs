@@ -43,6 +43,15 @@ pub fn escape_message(text: &str) -> String {
     escape_controls(text.trim_end_matches('\n')).replace('\n', "\n  ")
 }
 
+/// Shortens a text to `max_bytes`, including the ellipsis that marks the cut.
+pub fn truncate_to(text: &str, max_bytes: usize) -> String {
+    if text.len() <= max_bytes {
+        return text.to_owned();
+    }
+    let end = text.floor_char_boundary(max_bytes - '…'.len_utf8());
+    format!("{}…", &text[..end])
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

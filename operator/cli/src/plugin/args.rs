@@ -52,11 +52,14 @@ pub(super) enum Command {
     Get(ListArgs),
     /// Show why a Workspace is not applied: every obstacle, who can remove it, and how.
     Explain(explain::Args),
-    /// Show the latest plan of a Workspace, with sensitive values masked.
+    /// Show the latest plan of a Workspace, or plan uncommitted changes. Sensitive values are masked.
     ///
     /// The text of a plan with more than ten changes begins with an overview, which groups identical changes.
     ///
-    /// With --pull-request, the command fails if a preview failed, was skipped or has not finished. Unless you name exactly one
+    /// With --source-dir or -f, the operator plans your files or manifests against the Workspace's state. That plan changes
+    /// nothing, and cannot be approved. Press Ctrl+C to cancel it.
+    ///
+    /// With --pull-request alone, the command fails if a preview failed, was skipped or has not finished. Unless you name exactly one
     /// Workspace, JSON and YAML have a member for each.
     Plan(plan::Args),
     /// Show the pending plan of a Workspace, ask for confirmation, and approve it in your name.

@@ -34,18 +34,23 @@ impl ConnectionArgs {
         self.namespace.as_deref()
     }
 
-    pub(super) async fn client(self) -> anyhow::Result<Client> {
+    pub(super) async fn client(&self) -> anyhow::Result<Client> {
+        self.client_in(self.namespace()).await
+    }
+
+    /// A client whose default namespace is `namespace`, or else that of the context.
+    pub(super) async fn client_in(&self, namespace: Option<&str>) -> anyhow::Result<Client> {
         let mut config = self
             .load()
             .await
             .context("Failed to load the kubeconfig (check `kubectl config get-contexts`)")?;
 
-        if let Some(namespace) = self.namespace {
-            config.default_namespace = namespace;
+        if let Some(namespace) = namespace {
+            config.default_namespace = namespace.to_owned();
         }
         if self.user.is_some() || !self.groups.is_empty() {
-            config.auth_info.impersonate = self.user;
-            config.auth_info.impersonate_groups = Some(self.groups);
+            config.auth_info.impersonate = self.user.clone();
+            config.auth_info.impersonate_groups = Some(self.groups.clone());
         }
 
         Ok(request_client(config)?)

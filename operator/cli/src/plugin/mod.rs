@@ -8,6 +8,7 @@
 //! | `args`, `connection`, `complete` | The command line and its completion |
 //! | `inspect` | `get`, `runs`, `logs`, `output`, `drift` and `graph` |
 //! | `review` | `plan`, `explain`, `approve`, `reject` and `dismiss` |
+//! | `submit` | `plan` with local files or manifests |
 //! | `lifecycle` | `reconcile`, `suspend`, `resume` and `handover` |
 //! | `operation` | The commands that create an Operation, such as `import` and `state mv` |
 //! | `state` | `state list`, `state find`, `state adopt`, `cutover` and `recover` |
@@ -32,6 +33,7 @@ mod policy;
 mod review;
 mod run_records;
 mod state;
+mod submit;
 mod ui;
 
 use std::{
@@ -117,6 +119,9 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Completion { shell } => complete::script(shell, printer),
         Command::Get(args) => get::run(client.await?, &args, printer).await?,
         Command::Explain(args) => explain::run(client.await?, &args, printer).await?,
+        Command::Plan(args) if args.submission.is_used() => {
+            return submit::run(&connection, &args, printer).await;
+        }
         Command::Plan(args) => review::show(client.await?, &args, printer).await?,
         Command::Approve(args) => decide(client.await?, ApprovalDecision::Approve, &args, printer).await?,
         Command::Reject(args) => decide(client.await?, ApprovalDecision::Reject, &args, printer).await?,

@@ -69,6 +69,9 @@ pub(super) struct Args {
     /// Subject that may edit Repositories and Notifiers, and so use any Secret of the namespace. Repeat for several.
     #[arg(long, value_name = "SUBJECT", value_parser = parse_subject)]
     integrator: Vec<Json>,
+    /// Subject, such as the account of your CI, that may submit plans and report them to pull requests. Repeat for several.
+    #[arg(long, value_name = "SUBJECT", value_parser = parse_subject)]
+    reporter: Vec<Json>,
     /// Prefix of the chart's ClusterRoles, as in `ashlar-editor`. It differs with another release name or `watchNamespaces`.
     #[arg(long, value_name = "PREFIX", default_value = "ashlar", value_parser = names::parse)]
     role_prefix: String,
@@ -252,6 +255,7 @@ fn objects(args: &Args) -> Vec<Json> {
         ("plan-viewer", &args.viewer),
         ("state-admin", &args.state_admin),
         ("integrator", &args.integrator),
+        ("reporter", &args.reporter),
     ] {
         if !subjects.is_empty() {
             let role = format!("{}-{role}", args.role_prefix);

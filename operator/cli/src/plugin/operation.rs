@@ -59,7 +59,7 @@ pub(super) enum Command {
     },
     /// Stop the plan or apply in progress. Provider operations that have started finish, and are saved.
     Cancel(Request),
-    /// Allow the preview of one commit of a pull request from a fork.
+    /// Allow the preview of one commit of a pull request from a fork, or accept its edits that cannot be previewed.
     ///
     /// Review the commit first: its code runs with the previews' credentials, and can read the state.
     Preview {
@@ -168,6 +168,7 @@ fn parse_commit(text: &str) -> Result<String, &'static str> {
 
 pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> anyhow::Result<()> {
     let mut spec = OperationSpec::default();
+    let mut workspace = None;
     let (request, ty, address) = match command {
         Command::State(StateCommand::List(args)) => return contents::list(&client, &args, printer).await,
         Command::State(StateCommand::Find(args)) => return find::run(&client, &args, printer).await,
@@ -214,9 +215,12 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
             commit,
         } => {
             let names = std::slice::from_ref(&request.name);
-            let (previews, _) = lookup::find(&client, names, pull_request, Duration::ZERO, printer).await?;
+            let (previews, workspaces) =
+                lookup::find(&client, names, pull_request, Duration::ZERO, printer).await?;
             previews.check_fork(&request.name, &commit)?;
             (spec.pull_request, spec.commit) = (Some(previews.object.name_any()), Some(commit));
+            // The Workspace does not exist if the pull request adds it.
+            workspace = workspaces.into_iter().next();
             (request, OperationType::Preview, None)
         }
         Command::ForceUnlock { request, lock_id } => {
@@ -225,20 +229,31 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
         }
     };
 
-    submit(&client, &request, OperationSpec { ty, address, ..spec }, printer).await
+    let workspace = match workspace {
+        Some(workspace) => workspace,
+        None => cluster::workspace(&client, &request.name).await?,
+    };
+    submit(
+        &client,
+        &workspace,
+        &request,
+        OperationSpec { ty, address, ..spec },
+        printer,
+    )
+    .await
 }
 
 /// Creates the Operation, and waits until it ends or needs approval.
 async fn submit(
     client: &Client,
+    workspace: &Workspace,
     request: &Request,
     mut spec: OperationSpec,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    let workspace = cluster::workspace(client, &request.name).await?;
     spec.comment.clone_from(&request.comment);
-    let Some(created) = create(client, &workspace, spec.clone()).await? else {
-        return act_without_operation(client, &workspace, &spec, printer).await;
+    let Some(created) = create(client, workspace, spec.clone()).await? else {
+        return act_without_operation(client, workspace, &spec, printer).await;
     };
 
     printer.result(&format!("operation.ashlar.dev/{} created\n", created.name_any()));

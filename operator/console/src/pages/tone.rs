@@ -59,6 +59,7 @@ impl Tone for PreviewPhase {
             Self::Planned => "accent",
             Self::NoChanges => "success",
             Self::Denied | Self::Failed => "danger",
+            Self::NotPreviewed | Self::Removed => "warning",
             Self::Waiting | Self::Unaffected | Self::Skipped => "neutral",
         }
     }
@@ -71,7 +72,7 @@ impl Tone for MergePhase {
             Self::AwaitingApproval => "warning",
             Self::Blocked | Self::Failed => "danger",
             Self::Applied | Self::UpToDate => "success",
-            Self::NotApplied => "neutral",
+            Self::NotApplied | Self::NotTracked => "neutral",
         }
     }
 }

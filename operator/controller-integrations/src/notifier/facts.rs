@@ -3,8 +3,9 @@
 //! A status says little while a run is in progress. Each kind of fact can therefore be unknown. An unknown fact causes no
 //! message, and leaves the record of the last report unchanged.
 
-use ashlar_api::{NotifiedChanges, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus};
-use ashlar_controller_model::reporting::message::truncate_to;
+use ashlar_api::{
+    NotifiedChanges, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus, truncate_to,
+};
 use ashlar_status::StatusView;
 use jiff::Timestamp;
 use serde_json::json;

@@ -5,11 +5,8 @@
 
 use std::time::Duration;
 
-use ashlar_api::{FailedNotification, Notification, NotifierStatus, escape_line};
-use ashlar_controller_model::reporting::{
-    message::truncate_to,
-    time::{status_time, status_time_after},
-};
+use ashlar_api::{FailedNotification, Notification, NotifierStatus, escape_line, truncate_to};
+use ashlar_controller_model::reporting::time::{status_time, status_time_after};
 use jiff::Timestamp;
 use serde_json::json;
 use sha2::{Digest, Sha256};

@@ -8,9 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use ashlar_api::{Mode, PreviewSettings, Workspace};
 use kube::ResourceExt;
 
-/// The maximum number of dependents that are previewed with planned outputs for one change.
-pub(crate) const MAX_DEPENDENTS: usize = 50;
-
 /// Names of outputs, by the name of their Workspace.
 type OutputNames = BTreeMap<String, BTreeSet<String>>;
 

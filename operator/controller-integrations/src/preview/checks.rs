@@ -12,8 +12,9 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{CheckPhase, CheckResult, WorkspacePreview};
 use ashlar_controller_model::gate::check::{CheckProgress, CheckRequest, CheckRule, CheckScope};
+use ashlar_report::{basis::PreviewBasis, check_state::record_checks};
 
-use super::{basis::PreviewBasis, check_state::record_checks, entry};
+use super::entry;
 
 /// The plans of one change that require checks, by the name of their Workspace.
 #[derive(Default)]

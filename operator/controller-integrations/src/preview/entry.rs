@@ -2,13 +2,14 @@
 //!
 //! A *change* is a proposed change, such as a pull request. It has one *entry* for each Workspace that it could affect.
 //! [`reset`] makes an outdated entry pending, and [`record`] fills it in when its preview has ended. The entry's
-//! *basis* holds hashes of the preview's inputs, and *caveats* that limit its result; see [`super::basis`].
+//! *basis* holds hashes of the preview's inputs, and *caveats* that limit its result; see [`ashlar_report::basis`].
 
 use std::time::Duration;
 
 use ashlar_api::{
     ApprovalDecision, CheckResult, DriftStatus, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PlanStatus,
-    PreviewPhase, PreviewPlan, Reason, RuleResult, Standing, WorkspacePreview, escape_line,
+    PreviewPhase, PreviewPlan, Reason, RuleResult, Standing, UnpreviewedEdits, WorkspacePreview, escape_line,
+    truncate_to,
 };
 use ashlar_controller_model::{
     changes::change_set::{self, DELETE},
@@ -16,25 +17,21 @@ use ashlar_controller_model::{
         planned_outputs::PlannedOutputs,
         pull_request::{MAX_ADDRESSES, drift},
     },
-    reporting::{
-        message::truncate_to,
-        time::{status_time, status_time_after},
-    },
+    reporting::time::{status_time, status_time_after},
     run::result::is_permanent,
 };
 use ashlar_controller_reconciler::policy::Problem;
+use ashlar_report::{
+    basis::{Caveat, ChangedOutputs, DriftKind, PreviewBasis, ShortHash},
+    check_state::record_checks,
+    comment::MAX_RULES,
+};
 use ashlar_status::Ruling;
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::{
-    basis::{Caveat, ChangedOutputs, DriftKind, PreviewBasis, ShortHash},
-    check_state::record_checks,
-    evaluation::{Evaluation, Planned},
-};
+use super::evaluation::{Evaluation, Planned, SubmissionDetails};
 
-/// How many rule results a comment lists. An entry records more only if the further results can stop the plan.
-pub(crate) const MAX_RULES: usize = 5;
 /// How many earlier plans an entry retains because a user has approved or rejected them.
 const MAX_DECIDED_PLANS: usize = 4;
 const MAX_CHANGES_BYTES: usize = 2 << 10;
@@ -131,6 +128,7 @@ pub(super) fn reset(entry: &mut WorkspacePreview, basis: &PreviewBasis, decided:
         basis: basis.to_string(),
         earlier_plans,
         allowed_by: entry.allowed_by.take(),
+        unpreviewed_edits: entry.unpreviewed_edits.take(),
         ..WorkspacePreview::default()
     };
 }
@@ -157,6 +155,55 @@ pub(crate) fn retry_rejected(entry: &mut WorkspacePreview, now: Timestamp) {
 
 /// Records how a preview ended.
 pub(crate) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, now: Timestamp) {
+    let Evaluation::Submitted(result, details) = evaluation else {
+        return record_result(entry, evaluation, now);
+    };
+    record_result(entry, *result, now);
+    record_submission(entry, details, now);
+}
+
+/// A result that lacks some edits must not look like "no changes". Nor is a failure final if those edits could prevent it,
+/// as a new Secret or credential could.
+fn record_submission(entry: &mut WorkspacePreview, details: SubmissionDetails, now: Timestamp) {
+    if entry.phase == PreviewPhase::Pending || entry.phase == PreviewPhase::Waiting {
+        return;
+    }
+
+    let has_reason = |reason: Reason| entry.reason.as_deref() == Some(reason.as_str());
+    let is_inconclusive = match entry.phase {
+        PreviewPhase::NoChanges => true,
+        PreviewPhase::Failed => has_reason(Reason::InputMissing) || has_reason(Reason::PlanFailed),
+        _ => false,
+    };
+    if is_inconclusive && !details.not_previewed.is_empty() {
+        entry.phase = PreviewPhase::NotPreviewed;
+    }
+
+    // An acceptance covers only the edits that were listed before it.
+    let hash = ShortHash::of(&json!(details.not_previewed)).to_string();
+    let is_listed = entry
+        .unpreviewed_edits
+        .as_ref()
+        .is_some_and(|edits| edits.hash == hash);
+    if !is_listed && !details.not_previewed.is_empty() {
+        entry.unpreviewed_edits = Some(UnpreviewedEdits {
+            hash,
+            listed_at: status_time(now),
+            accepted_by: None,
+        });
+    }
+
+    entry.notes.retain(|note| !details.notes.contains(note));
+    entry
+        .notes
+        .extend(details.notes.iter().map(|note| escape_line(note)));
+    let edits = details.not_previewed.iter().map(|edit| escape_line(edit));
+    let submission = entry.submission.get_or_insert_default();
+    submission.not_previewed = edits.collect();
+    submission.new |= details.is_new;
+}
+
+fn record_result(entry: &mut WorkspacePreview, evaluation: Evaluation, now: Timestamp) {
     let retry_after = |delay| Some(status_time_after(now, delay));
     let failures = entry.failures.take().unwrap_or(0).saturating_add(1);
 
@@ -174,6 +221,7 @@ pub(crate) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, now: 
             entry.failures = Some(failures);
             return;
         }
+        Evaluation::Submitted(result, _) => return record_result(entry, *result, now),
         Evaluation::Unaffected => entry.phase = PreviewPhase::Unaffected,
         Evaluation::Waiting(message) => wait(entry, message),
         Evaluation::Queued(message) => {
@@ -439,6 +487,58 @@ mod tests {
         let warnings = vec![result(RuleEffect::Warn, false); 6];
         assert_eq!(select_results([&warnings[..], &stopping].concat()), stopping);
         assert_eq!(select_results(warnings).len(), MAX_RULES);
+    }
+
+    fn submitted(result: Evaluation, edits: &[&str]) -> Evaluation {
+        let details = SubmissionDetails {
+            not_previewed: edits.iter().map(|edit| (*edit).to_owned()).collect(),
+            ..SubmissionDetails::default()
+        };
+        Evaluation::Submitted(Box::new(result), details)
+    }
+
+    #[test]
+    fn edits_without_a_preview_excuse_only_a_failure_that_they_could_prevent() {
+        for (reason, expected) in [
+            (Reason::InputMissing, PreviewPhase::NotPreviewed),
+            (Reason::PlanFailed, PreviewPhase::NotPreviewed),
+            (Reason::InvalidConfiguration, PreviewPhase::Failed),
+            (Reason::SourceFailed, PreviewPhase::Failed),
+            (Reason::Unreadable, PreviewPhase::Failed),
+        ] {
+            let mut entry = WorkspacePreview::default();
+            let failure = submitted(Problem::new(reason, "").into(), &["Secret/token"]);
+
+            record(&mut entry, failure, Timestamp::UNIX_EPOCH);
+
+            assert_eq!(
+                (entry.phase, entry.retry_at.is_some()),
+                (expected, true),
+                "{reason:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn an_acceptance_survives_a_new_plan_but_not_another_list_of_edits() {
+        let mut entry = WorkspacePreview {
+            allowed_by: Some("bob".to_owned()),
+            ..WorkspacePreview::default()
+        };
+        let plan_again = |entry: &mut WorkspacePreview, edits: &[&str]| {
+            reset(entry, &PreviewBasis::default(), DecidedPlans::Unknown);
+            record(
+                entry,
+                submitted(Evaluation::Unaffected, edits),
+                Timestamp::UNIX_EPOCH,
+            );
+            ashlar_report::finding::awaits_acceptance(entry)
+        };
+
+        assert!(plan_again(&mut entry, &["spec.env"]));
+        entry.unpreviewed_edits.as_mut().unwrap().accepted_by = Some("bob".to_owned());
+        assert!(!plan_again(&mut entry, &["spec.env"]));
+        assert!(plan_again(&mut entry, &["spec.env", "spec.state"]));
     }
 
     #[test]

@@ -1,6 +1,8 @@
 //! The result of previewing one change for one Workspace. Pure.
 
-use ashlar_api::{ChangeSet, PlanReview, PlanStatus, Reason};
+use std::sync::Arc;
+
+use ashlar_api::{ChangeSet, PlanReview, PlanStatus, Reason, RunDiagnostic, Workspace};
 use ashlar_controller_model::{
     previews::planned_outputs::PlannedOutputs,
     run::result::{Outcome, RunError},
@@ -29,6 +31,19 @@ pub(crate) enum Evaluation {
     /// Holds the name of the Run, if there is one.
     Failed(Problem, Option<String>),
     Planned(Box<Planned>),
+    /// The result for a PlanRequest, with what only such a preview has.
+    Submitted(Box<Self>, SubmissionDetails),
+}
+
+#[derive(Default)]
+pub(crate) struct SubmissionDetails {
+    pub(crate) is_new: bool,
+    /// The edits that the plan does not reflect.
+    pub(crate) not_previewed: Vec<String>,
+    pub(crate) notes: Vec<String>,
+    pub(crate) diagnostics: Vec<RunDiagnostic>,
+    /// The Workspace that was planned.
+    pub(crate) workspace: Option<Arc<Workspace>>,
 }
 
 pub(crate) struct Planned {
@@ -58,14 +73,25 @@ impl Evaluation {
     pub(crate) fn planned_outputs(&self) -> Option<&PlannedOutputs> {
         match self {
             Self::Planned(planned) => Some(&planned.outputs),
+            Self::Submitted(result, _) => result.planned_outputs(),
             _ => None,
+        }
+    }
+
+    /// Whether the run may have created a Plan or a Run object.
+    pub(crate) fn has_records(&self) -> bool {
+        match self {
+            Self::Submitted(result, _) => result.has_records(),
+            other => matches!(other, Self::Planned(_) | Self::Failed(..)),
         }
     }
 
     /// The digest of the plan, if the run exported it for checks.
     pub(crate) fn exported_digest(&self) -> Option<&str> {
-        let Self::Planned(planned) = self else {
-            return None;
+        let planned = match self {
+            Self::Planned(planned) => planned,
+            Self::Submitted(result, _) => return result.exported_digest(),
+            _ => return None,
         };
         let has_checks = planned.plan.rules.as_ref()?.checks.is_some();
         has_checks.then_some(planned.plan.digest.as_str())

@@ -12,9 +12,9 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::WorkspacePreview;
+use ashlar_report::basis::{Caveat, PreviewBasis, Selection, ShortHash};
 
 use super::{
-    basis::{Caveat, PreviewBasis, Selection, ShortHash},
     chain::Chain,
     entry::{self, DecidedPlans},
     planned_outputs::OutputCache,
@@ -22,7 +22,7 @@ use super::{
 };
 
 /// What a Workspace contributes to the basis of each of its previews.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct WorkspaceBasis {
     /// A hash of the inputs that determine which files the Workspace uses.
     pub(crate) files: ShortHash,

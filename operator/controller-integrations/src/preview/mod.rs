@@ -1,6 +1,7 @@
 //! Previews of a proposed change: plans of other files against a Workspace's settings and state, which cannot be applied.
 //!
-//! Nothing here knows how a change was proposed. [`crate::repository`] uses it for pull requests. A change has one *entry*
+//! Nothing here knows how a change was proposed. [`crate::repository`] uses it for pull requests, and [`crate::submission`]
+//! for PlanRequests. `ashlar_report` interprets the results. A change has one *entry*
 //! (a `WorkspacePreview` in its status) for each Workspace that it could affect.
 //!
 //! A *dependent* is a Workspace that reads the outputs of another one, its *upstream* Workspace. If the change alters
@@ -9,12 +10,11 @@
 //!
 //! | Module | Job |
 //! |---|---|
-//! | `basis` | What an entry was computed from, so that an outdated one is recognized |
 //! | `listing` | Resets the outdated entries, in dependency order |
 //! | `chain`, `supply`, `planned_outputs` | Which dependents are previewed with the planned outputs of which others |
 //! | `tracker` | Which previews start and stop |
-//! | `evaluation`, `entry`, `finding` | How a preview ended, how its entry records that, and what the entry proves |
-//! | `checks`, `check_state` | The checks that a previewed plan requires |
+//! | `evaluation`, `entry` | How a preview ended, and how its entry records that |
+//! | `checks`, `checks_io` | The checks that a previewed plan requires |
 //! | `planner`, `tasks` | The I/O: one preview's run, and the tasks that execute previews |
 //!
 //! # Invariants
@@ -25,15 +25,13 @@
 //!   preview, decrypts them, so they cannot reach a plan that can be applied.
 //! - An unknown output becomes an unknown variable, and makes the preview *provisional*: it has no digest that can be approved.
 
-pub(crate) mod basis;
 pub(crate) mod chain;
-pub(crate) mod check_state;
 pub(crate) mod checks;
+pub(crate) mod checks_io;
 pub(crate) mod entry;
 pub(crate) mod evaluation;
 #[cfg(test)]
 pub(crate) mod examples;
-pub(crate) mod finding;
 pub(crate) mod listing;
 mod planned_outputs;
 pub(crate) mod planner;

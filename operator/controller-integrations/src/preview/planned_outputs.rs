@@ -11,8 +11,9 @@ use std::collections::BTreeMap;
 
 use ashlar_api::WorkspacePreview;
 use ashlar_controller_model::previews::planned_outputs::PlannedOutputs;
+use ashlar_report::basis::ChangedOutputs;
 
-use super::{basis::ChangedOutputs, entry, supply::Supply};
+use super::{entry, supply::Supply};
 
 /// The planned outputs for one proposed change, such as a pull request. The key is the name of the upstream Workspace
 /// and the basis of its preview.

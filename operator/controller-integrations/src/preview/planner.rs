@@ -6,7 +6,7 @@
 
 use std::{pin::pin, sync::Arc};
 
-use ashlar_api::{Reason, Run as RunObject, Workspace};
+use ashlar_api::{Reason, Run as RunObject, RunDiagnostic, Workspace};
 use ashlar_controller_model::{
     kubernetes::field_manager::post_params,
     previews::preview::{ChangeKind, PreviewInfo},
@@ -19,16 +19,20 @@ use ashlar_controller_reconciler::{
     policy::Problem,
     workspace::{
         finished_plan,
-        proposal::{Proposal, ProposedSource},
+        proposal::{Author, Proposal, ProposedSource},
     },
 };
-use ashlar_controller_runs::run::{
-    fetch::{error::FetchError, proposed},
-    queue::Permit,
+use ashlar_controller_runs::{
+    executor::preview::ProgressSender,
+    run::{
+        fetch::{error::FetchError, proposed},
+        queue::Permit,
+    },
 };
 use ashlar_sources::Content;
 use ashlar_store::kube::WorkspaceKeys;
 use futures::FutureExt;
+use jiff::Timestamp;
 use kube::{Api, ResourceExt};
 
 use super::{
@@ -47,8 +51,9 @@ pub(crate) struct ProposedChange {
     pub(crate) uid: String,
     /// Identifies the content, as a commit does.
     pub(crate) revision: String,
-    /// Whether its author may lack write access to the source, as the author of a fork does.
-    pub(crate) is_untrusted: bool,
+    pub(crate) author: Author,
+    /// Set if a PlanRequest supplies the files or the manifest.
+    pub(crate) expires_at: Option<Timestamp>,
 }
 
 pub(crate) struct Planner {
@@ -74,9 +79,9 @@ pub(crate) fn source_failed(error: impl ToString) -> Evaluation {
 }
 
 impl Planner {
-    /// Whether the change's code may run. An untrusted change needs a user's permission for each Workspace.
+    /// Whether the change's code may run. A fork needs a user's permission for each Workspace.
     pub(crate) fn is_allowed(&self) -> bool {
-        !self.change.is_untrusted || self.preview.has_permission
+        self.change.author != Author::Fork || self.preview.has_permission
     }
 
     /// Reads the objects that the Workspace references. If the same change also alters the outputs of an *upstream*
@@ -115,7 +120,7 @@ impl Planner {
         proposal: &Proposal<'_>,
         tree: &Content,
         mut files: LoadedFiles,
-        mut origin: PlannedFiles,
+        origin: PlannedFiles,
     ) -> Result<AdmittedPreview, Evaluation> {
         let mut admission = pin!(self.services.previews.plans.admit(&proposal.reference.namespace));
         let permit = match (&mut admission).now_or_never() {
@@ -128,7 +133,17 @@ impl Planner {
                 permit
             }
         };
+        self.request(proposal, files, origin, permit).await
+    }
 
+    /// Like [`Self::admit`], for a caller that has a slot.
+    pub(crate) async fn request(
+        &self,
+        proposal: &Proposal<'_>,
+        files: LoadedFiles,
+        mut origin: PlannedFiles,
+        permit: Permit,
+    ) -> Result<AdmittedPreview, Evaluation> {
         origin.head_commit.clone_from(&self.change.revision);
         origin.config_digest.clone_from(&files.config_digest);
         origin.read_outputs.clone_from(&self.preview.read_outputs);
@@ -137,18 +152,12 @@ impl Planner {
         let source = ProposedSource {
             files,
             revision: self.change.revision.clone(),
-            is_fork: self.change.is_untrusted,
+            author: self.change.author,
             preview: self.info(),
             earlier_digest: self.preview.earlier_digest.clone(),
         };
-        let settings = self
-            .workspace
-            .spec
-            .pull_requests
-            .as_ref()
-            .ok_or(Evaluation::Interrupted)?;
         Ok(AdmittedPreview {
-            request: proposal.request(settings, source).await?,
+            request: proposal.request(source).await?,
             keys: proposal.keys.clone(),
             origin,
             _permit: permit,
@@ -156,15 +165,38 @@ impl Planner {
     }
 
     /// Runs the plan. After a cancellation, it returns once the run has cleaned up.
-    pub(crate) async fn run(&self, admitted: AdmittedPreview, mut cancellation: Cancellation) -> Evaluation {
+    pub(crate) async fn run(&self, admitted: AdmittedPreview, cancellation: Cancellation) -> Evaluation {
+        self.execute(admitted, &ProgressSender::default(), cancellation)
+            .await
+            .0
+    }
+
+    /// Like [`Self::run`], but also reports the progress, and returns the diagnostics.
+    pub(crate) async fn execute(
+        &self,
+        admitted: AdmittedPreview,
+        progress: &ProgressSender,
+        mut cancellation: Cancellation,
+    ) -> (Evaluation, Vec<RunDiagnostic>) {
         let executor = &self.services.previews;
-        let run = Box::pin(executor.run(admitted.request, admitted.keys, cancellation.requested())).await;
-        let run_name = self.create_run_object(&run).await;
+        let run = executor.run(
+            admitted.request,
+            admitted.keys,
+            progress,
+            cancellation.requested(),
+        );
+        let run = Box::pin(run).await;
+        // Viewers can read a Run, whose diagnostics would quote the uploaded files.
+        let run_name = match self.change.kind {
+            ChangeKind::PullRequest { .. } => self.create_run_object(&run).await,
+            ChangeKind::PlanRequest => None,
+        };
 
         let settings = self.workspace.spec.pull_requests.as_ref();
         let has_own_identity = settings.is_some_and(|settings| settings.has_own_identity());
         let outcome = run.result().map(|result| result.outcome.clone());
-        Evaluation::of_run(outcome, has_own_identity, admitted.origin, run_name)
+        let evaluation = Evaluation::of_run(outcome, has_own_identity, admitted.origin, run_name);
+        (evaluation, run.transcript.diagnostics)
     }
 
     fn info(&self) -> PreviewInfo {
@@ -180,7 +212,8 @@ impl Planner {
             uid: self.change.uid.clone(),
             kind: self.change.kind,
             workspace_account: self.workspace.spec.service_account_name.clone(),
-            is_untrusted: self.change.is_untrusted || requires_identity,
+            is_untrusted: self.change.author != Author::Trusted || requires_identity,
+            submission_expires_at: self.change.expires_at,
         }
     }
 
@@ -194,7 +227,7 @@ impl Planner {
 
         let providers = self.workspace.spec.providers.as_ref();
         let sidecars = providers.and_then(|providers| providers.sidecars.as_ref());
-        if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) {
+        if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) && self.change.expires_at.is_none() {
             notes.push(
                 "Previews do not use sidecars, so the plan after the merge needs its own approval."
                     .to_owned(),

@@ -11,14 +11,14 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{PreviewPhase, WorkspacePreview};
+use ashlar_report::{
+    basis::{Caveat, ChangedOutputs, ShortHash},
+    check_state::{CheckState, is_in_progress},
+    omissions::MAX_DEPENDENTS,
+};
 use serde_json::json;
 
-use super::{
-    basis::{Caveat, ChangedOutputs, ShortHash},
-    chain::{Chain, MAX_DEPENDENTS},
-    check_state::{CheckState, is_in_progress},
-    entry,
-};
+use super::{chain::Chain, entry};
 
 /// What the previews of its upstream Workspaces give a dependent.
 #[derive(Debug)]
@@ -120,14 +120,16 @@ impl<'a> Supplies<'a> {
 
 /// Why the dependents of this entry's Workspace cannot be planned, or `None` if they can. The message quotes no error.
 fn explain_missing(entry: &WorkspacePreview) -> Option<String> {
-    use PreviewPhase::{Denied, Failed, NoChanges, Pending, Planned, Skipped, Unaffected, Waiting};
+    use PreviewPhase::{
+        Denied, Failed, NoChanges, NotPreviewed, Pending, Planned, Removed, Skipped, Unaffected, Waiting,
+    };
 
     let state = match (entry.phase, &entry.message) {
         // After a conflict, the planned outputs lack the changes of the target branch, so a dependent
         // would seem to revert them.
         _ if Caveat::Conflict.applies_to(entry) => "has a merge conflict",
         _ if CheckState::of(entry) == CheckState::Inconclusive => "has an inconclusive check",
-        (Unaffected | NoChanges | Planned, _) => return None,
+        (Unaffected | NoChanges | Planned | NotPreviewed | Removed, _) => return None,
         // This Workspace was not planned because of its own upstream, so pass on the original cause.
         (_, Some(first_cause)) if Caveat::NotPlanned.applies_to(entry) => return Some(first_cause.clone()),
         (Failed, _) => "failed",

@@ -16,11 +16,11 @@ const CRASHED: &str = "The preview failed because of an internal error. See the 
 ///
 /// `K` identifies a preview. The caller must not start a second preview with the same key before it has
 /// the first one's result.
-pub(crate) struct PreviewTasks<K> {
-    tasks: JoinSet<(K, Evaluation)>,
+pub(crate) struct PreviewTasks<K, T = Evaluation> {
+    tasks: JoinSet<(K, T)>,
     /// Dropping a sender cancels its preview.
     cancellers: BTreeMap<K, watch::Sender<()>>,
-    results: Vec<(K, Evaluation)>,
+    results: Vec<(K, T)>,
 }
 
 /// Tells a preview that its result is no longer needed.
@@ -33,7 +33,7 @@ impl Cancellation {
     }
 }
 
-impl<K: Clone + Ord + Send + 'static> PreviewTasks<K> {
+impl<K: Clone + Ord + Send + 'static, T: From<Problem> + Send + 'static> PreviewTasks<K, T> {
     pub(crate) fn new() -> Self {
         Self {
             tasks: JoinSet::new(),
@@ -44,7 +44,7 @@ impl<K: Clone + Ord + Send + 'static> PreviewTasks<K> {
 
     pub(crate) fn start<F>(&mut self, key: K, preview: impl FnOnce(Cancellation) -> F)
     where
-        F: Future<Output = Evaluation> + Send + 'static,
+        F: Future<Output = T> + Send + 'static,
     {
         let (canceller, cancellation) = watch::channel(());
         self.cancellers.insert(key.clone(), canceller);
@@ -77,7 +77,7 @@ impl<K: Clone + Ord + Send + 'static> PreviewTasks<K> {
     }
 
     /// The results of the previews that have ended since the last call.
-    pub(crate) fn take_results(&mut self) -> Vec<(K, Evaluation)> {
+    pub(crate) fn take_results(&mut self) -> Vec<(K, T)> {
         while let Some(result) = self.tasks.try_join_next() {
             self.results.extend(result.ok());
         }

@@ -16,10 +16,10 @@ use ashlar_controller_model::{
     gate::check::{CheckProgress, CheckRequest, CheckScope},
     previews::planned_outputs::PlannedOutputs,
 };
+use ashlar_report::check_state::CheckState;
 use jiff::Timestamp;
 
 use super::{
-    check_state::CheckState,
     checks::{CheckRules, CheckedPlans, Export},
     entry::{self, DecidedPlans},
     evaluation::Evaluation,

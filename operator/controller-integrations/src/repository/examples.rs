@@ -40,6 +40,7 @@ pub(super) fn target(workspace: Workspace, branch: &str) -> Target {
         unavailable: None,
         is_stalled: false,
         unfetched: None,
+        submitted: None,
     }
 }
 

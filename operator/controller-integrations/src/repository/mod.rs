@@ -16,7 +16,6 @@
 //! | `connection` | The client of the Git host, and the schedule of polls |
 //! | `store` | Reads and writes the PullRequest objects |
 //! | `compare` | The first part of a preview: merges the branches, and determines whether a Workspace's files change |
-//! | `comment` | Renders the comment and the text of the commit status |
 //! | [`webhook`] | Receives webhooks on any replica, and wakes the task |
 //! | `gate` | Answers the reconciler's questions about merged pull requests |
 //!
@@ -24,6 +23,7 @@
 //!
 //! - A commit status succeeds only if every Workspace that follows the target branch has an up-to-date preview.
 //!   `decide/tests` checks this for random orders of events.
+//! - If a pull request changes `manifestPaths`, the status also needs every PlanRequest that CI has announced for its head.
 //! - A webhook only triggers a poll or a fetch. Nothing in its payload is trusted.
 //! - No comment or commit status approves anything.
 //! - A pull request is not considered closed because it is missing from an incomplete listing.
@@ -33,7 +33,6 @@
 //! - The host's token is never sent to the target of a redirect, and is never passed to a run.
 
 mod act;
-mod comment;
 mod compare;
 mod connection;
 mod decide;

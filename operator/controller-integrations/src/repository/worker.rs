@@ -67,6 +67,7 @@ async fn run(task: &Task, repository: Repository) {
         () = worker.work() => {}
     }
     worker.actor.previews.shut_down().await;
+    worker.actor.comparisons.shut_down().await;
 }
 
 /// Selects the objects whose changes wake the task.
@@ -81,7 +82,8 @@ fn wake_filter(task: &Task, repository: &Repository) -> impl Fn(&ObjectKey) -> b
         "Namespace" => key.name == namespace,
         _ if key.namespace != namespace => false,
         "Secret" => secrets.contains(&key.name),
-        "Repository" | "Workspace" | "PlanApproval" | "PullRequest" | "Operation" | "GitRepository" => true,
+        "Repository" | "Workspace" | "PlanApproval" | "PullRequest" | "PlanRequest" | "Operation"
+        | "GitRepository" => true,
         _ => false,
     }
 }
@@ -120,6 +122,7 @@ impl Worker<'_> {
             tokio::select! {
                 () = changes.changed() => {}
                 () = self.actor.previews.finished() => {}
+                () = self.actor.comparisons.finished() => {}
                 () = sleep_until(wake_at) => {}
             }
         }
@@ -170,6 +173,11 @@ impl Worker<'_> {
             .await?;
         observer.read_host(repository, connection, memory).await?;
         observer.record_results(memory, actor.previews.take_results());
+        for ((number, basis), result) in actor.comparisons.take_results() {
+            if let Some(request) = memory.requests.get_mut(&number) {
+                request.record_manifests(basis, result, Instant::now());
+            }
+        }
         let observed = observer.observe(repository, connection, memory).await?;
 
         let decision = decide(memory, &observed);

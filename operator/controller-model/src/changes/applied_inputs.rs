@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::InputChange;
+use ashlar_api::{InputChange, truncate_to};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     changes::moves::relative_to,
-    reporting::message::{REDACTED, Redactor, truncate_to},
+    reporting::message::{REDACTED, Redactor},
 };
 
 const MAX_SHOWN_BYTES: usize = 300;

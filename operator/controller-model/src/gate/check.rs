@@ -14,7 +14,7 @@ use crate::kubernetes::workspace_ref::WorkspaceRef;
 #[derive(Clone, Debug)]
 pub struct CheckScope {
     pub workspace: WorkspaceRef,
-    /// For a preview, the name of the PullRequest.
+    /// For a preview, the name of the PullRequest or PlanRequest.
     pub pull_request: Option<String>,
 }
 

@@ -1,18 +1,12 @@
 //! Identifies a Workspace and the location of its state.
 
-use ashlar_api::{Workspace, WorkspaceKey, plugin_command};
+use ashlar_api::{Workspace, WorkspaceKey, default_state_suffix, plugin_command};
 use ashlar_diag::Diags;
 use ashlar_store::kube::{Keyring, Slot, StateEntry};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-
-/// The length limit of the suffix of a state Secret's name. Terraform's backend also stores the suffix as a label
-/// value.
-const MAX_SUFFIX_BYTES: usize = 63;
-/// How much of a name precedes the hash in a generated suffix.
-const MAX_SUFFIX_PREFIX_CHARS: usize = 50;
 
 /// The part of a Workspace that locates its state and its other objects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,7 +91,7 @@ impl WorkspaceRef {
         let suffix = self
             .secret_suffix
             .clone()
-            .unwrap_or_else(|| default_suffix(&self.name));
+            .unwrap_or_else(|| default_state_suffix(&self.name));
         Slot::new(
             &self.namespace,
             &self.terraform_workspace,
@@ -140,32 +134,18 @@ impl WorkspaceRef {
     }
 }
 
-/// The suffix of a Workspace's state Secret, which is normally its name. Terraform's backend cannot use a suffix that is
-/// too long or ends in a number, so such a name gets a hash: `app-1` becomes `app-1-h` and eight hexadecimal digits.
-fn default_suffix(name: &str) -> String {
-    let last_part = name.rsplit('-').next().unwrap_or_default();
-    let ends_in_number = last_part.bytes().all(|byte| byte.is_ascii_digit());
-    if name.len() <= MAX_SUFFIX_BYTES && !ends_in_number {
-        return name.to_owned();
-    }
-
-    let hash = hex::encode(&Sha256::digest(name)[..4]);
-    let head: String = name.chars().take(MAX_SUFFIX_PREFIX_CHARS).collect();
-    format!("{}-h{hash}", head.trim_end_matches(['-', '.']))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn the_default_suffix_is_valid_and_stable() {
-        assert_eq!(default_suffix("orders"), "orders");
-        assert_eq!(default_suffix("orders-1x"), "orders-1x");
-        assert_eq!(default_suffix("region-1"), "region-1-h29d9ba76");
+        assert_eq!(default_state_suffix("orders"), "orders");
+        assert_eq!(default_state_suffix("orders-1x"), "orders-1x");
+        assert_eq!(default_state_suffix("region-1"), "region-1-h29d9ba76");
         for name in ["orders-1", "7", &"a".repeat(200)] {
             assert!(
-                Slot::new("ns", "default", &default_suffix(name), Default::default()).is_ok(),
+                Slot::new("ns", "default", &default_state_suffix(name), Default::default()).is_ok(),
                 "{name}"
             );
         }

@@ -2,27 +2,35 @@
 //!
 //! A *preview* plans a proposed change, such as a pull request. It takes no lock, and stores no plan that can be applied.
 
-use ashlar_api::{PULL_REQUEST_LABEL, PullRequest};
+use ashlar_api::{PULL_REQUEST_LABEL, PlanRequest, PullRequest};
+use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, api::ObjectMeta};
 use serde::{Deserialize, Serialize};
 
-/// How a change was proposed. A run's request stores it as the number of the pull request.
+/// How a change was proposed. A run's request stores it as the number of the pull request, or as 0.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(from = "i64", into = "i64")]
 pub enum ChangeKind {
-    PullRequest { number: i64 },
+    PullRequest {
+        number: i64,
+    },
+    /// A PlanRequest that reports to no pull request.
+    PlanRequest,
 }
 
 impl From<i64> for ChangeKind {
     fn from(number: i64) -> Self {
-        Self::PullRequest { number }
+        match number {
+            0 => Self::PlanRequest,
+            number => Self::PullRequest { number },
+        }
     }
 }
 
 impl From<ChangeKind> for i64 {
-    fn from(ChangeKind::PullRequest { number }: ChangeKind) -> Self {
-        number
+    fn from(kind: ChangeKind) -> Self {
+        kind.pull_request().unwrap_or(0)
     }
 }
 
@@ -31,13 +39,7 @@ impl ChangeKind {
     pub fn pull_request(self) -> Option<i64> {
         match self {
             Self::PullRequest { number } => Some(number),
-        }
-    }
-
-    /// The label that selects the Runs, Plans and Jobs of one change.
-    pub fn label(self) -> &'static str {
-        match self {
-            Self::PullRequest { .. } => PULL_REQUEST_LABEL,
+            Self::PlanRequest => None,
         }
     }
 }
@@ -55,19 +57,24 @@ pub struct PreviewInfo {
     pub workspace_account: Option<String>,
     /// Whether the proposed code is untrusted. The run then gets only the access that was given to previews explicitly.
     pub is_untrusted: bool,
+    /// Set if the files or the manifest come from a PlanRequest. The plan then gets no digest that can be approved, and
+    /// Kubernetes ends its Job by this time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub submission_expires_at: Option<Timestamp>,
 }
 
 impl PreviewInfo {
     /// Replaces an object's labels and owner with those of the proposed change. The object, such as a Run or a Plan,
     /// then belongs to the change instead of the Workspace.
     pub fn adopt(&self, metadata: &mut ObjectMeta) {
-        metadata.labels = Some([(self.kind.label().to_owned(), self.uid.clone())].into());
+        metadata.labels = Some([(PULL_REQUEST_LABEL.to_owned(), self.uid.clone())].into());
         metadata.owner_references = Some(vec![self.owner_reference()]);
     }
 
     pub fn owner_reference(&self) -> OwnerReference {
         let kind = match self.kind {
             ChangeKind::PullRequest { .. } => PullRequest::kind(&()),
+            ChangeKind::PlanRequest => PlanRequest::kind(&()),
         };
         OwnerReference {
             api_version: PullRequest::api_version(&()).into_owned(),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ashlar_api::{RunDiagnostic, SourceExcerpt, escape_controls, escape_message};
+use ashlar_api::{RunDiagnostic, SourceExcerpt, escape_controls, escape_message, truncate_to};
 use ashlar_destination::{decoded_forms, mask_url_passwords, redact_escaped};
 use ashlar_diag::{Diag, Diags, Sources};
 use serde::{Deserialize, Serialize};
@@ -172,7 +172,13 @@ impl Redactor {
         let convert = |diag: &Diag| {
             let message = escape_controls(&self.redact_message(&format_diagnostic(diag, sources)));
             let message = truncate_to(&message, MAX_DIAGNOSTIC_BYTES);
+            let position = diag.primary_span().and_then(|span| sources.resolve(span));
+            let file = position
+                .as_ref()
+                .map(|position| escape_controls(&self.redact(&position.file)));
             RunDiagnostic {
+                file: file.map(|file| truncate_to(&file, MAX_EXCERPT_LINE_BYTES)),
+                line: position.and_then(|position| position.start.line.try_into().ok()),
                 severity: if diag.is_error() { "Error" } else { "Warning" }.to_owned(),
                 source: self.excerpt(diag, sources, &message),
                 message,
@@ -288,15 +294,6 @@ pub fn with_revision(message: &str, revision: &str) -> String {
 pub fn join_truncated(items: &[impl ToString], separator: &str, max_bytes: usize) -> String {
     let texts: Vec<_> = items.iter().map(ToString::to_string).collect();
     truncate_to(&texts.join(separator), max_bytes)
-}
-
-/// Shortens a text to `max_bytes`, including the ellipsis that marks the cut.
-pub fn truncate_to(text: &str, max_bytes: usize) -> String {
-    if text.len() <= max_bytes {
-        return text.to_owned();
-    }
-    let end = text.floor_char_boundary(max_bytes - '…'.len_utf8());
-    format!("{}…", &text[..end])
 }
 
 #[cfg(test)]

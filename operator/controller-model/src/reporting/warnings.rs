@@ -1,8 +1,6 @@
 //! The `status.warnings` list, which several kinds have.
 
-use ashlar_api::escape_line;
-
-use crate::reporting::message::truncate_to;
+use ashlar_api::{escape_line, truncate_to};
 
 /// The size limit of `status.warnings`.
 pub const MAX_WARNINGS: usize = 16;

@@ -1,11 +1,11 @@
 //! When each resource operation of a run started and ended. The list is bounded, and retains the failed and the
 //! slowest operations.
 
-use ashlar_api::{RunOutcome, RunStep};
+use ashlar_api::{RunOutcome, RunStep, truncate_to};
 use ashlar_diag::{DiagKind, Diags};
 use serde::{Deserialize, Serialize};
 
-use crate::{reporting::message::truncate_to, states::state::api_int};
+use crate::states::state::api_int;
 
 const MAX_STEPS: usize = 200;
 const MAX_ADDRESS_BYTES: usize = 300;

@@ -92,6 +92,7 @@ impl MergedRequests {
     fn lapse(&self, name: &str, request: &PullRequestStatus) -> Option<&str> {
         let outcome = entry(request, &self.workspace).and_then(|entry| entry.outcome.as_ref());
         match outcome.map(|outcome| outcome.phase) {
+            Some(MergePhase::NotTracked) => Some("the pull request also changed the Workspace's manifest"),
             Some(MergePhase::Applied | MergePhase::UpToDate) => {
                 Some("the Workspace has finished acting on its merge")
             }

@@ -13,6 +13,7 @@
 //! | `provider_configs` | yes | ProviderConfigs and ClusterProviderConfigs |
 //! | `apply_identity` | yes | The credentials that only an approved apply receives |
 //! | `inline` | no | The files of an inline or ConfigMap source |
+//! | `upload` | no | The files that a PlanRequest uploads |
 //! | `source` | no | The request for the next fetch, and whether the last fetch is still valid |
 //! | `variables` | no | Variables and the environment |
 //! | `credentials` | no | Credential files and the kubeconfig |
@@ -37,6 +38,7 @@ pub(crate) mod retained;
 mod settings;
 pub(crate) mod sidecars;
 pub(crate) mod source;
+pub(crate) mod upload;
 pub mod variables;
 
 use std::sync::Arc;

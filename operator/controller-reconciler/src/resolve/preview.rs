@@ -18,6 +18,16 @@ pub struct PreviewPolicy {
     pub requires_jobs: bool,
 }
 
+/// Who has chosen the code of a preview.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Author {
+    /// A user who can push a branch, or edit the Workspace.
+    Trusted,
+    Fork,
+    /// A user who may submit a plan, but not edit the Workspace.
+    Submitter,
+}
+
 /// Derives the spec for a preview from the Workspace's `own` spec and its `spec.pullRequests`. Fails if the preview
 /// would break the installation's policy.
 ///
@@ -27,21 +37,21 @@ pub(crate) fn spec(
     own: &WorkspaceSpec,
     settings: &PreviewSettings,
     (policy, jobs): (PreviewPolicy, &JobPolicy),
-    is_fork: bool,
+    author: Author,
 ) -> Result<WorkspaceSpec, InputError> {
-    let subject = if is_fork {
-        "The preview of a fork"
-    } else {
-        "In this installation, a preview"
+    let subject = match author {
+        Author::Trusted => "In this installation, a preview",
+        Author::Fork => "The preview of a fork",
+        Author::Submitter => "The plan of a user who cannot edit the Workspace",
     };
-    let needs_identity = is_fork || policy.requires_identity;
+    let needs_identity = author != Author::Trusted || policy.requires_identity;
     if needs_identity && !settings.has_own_identity() {
         return Err(InputError::Invalid(format!(
             "{subject} needs its own credentials. Set spec.pullRequests.serviceAccountName or configRefs."
         )));
     }
 
-    let needs_job = is_fork || policy.requires_jobs;
+    let needs_job = author != Author::Trusted || policy.requires_jobs;
     let mode = match settings.execution_mode {
         Some(ExecutionMode::InProcess) if needs_job || jobs.mode == JobMode::Required => {
             return Err(InputError::Invalid(format!(
@@ -165,7 +175,7 @@ mod tests {
             &own,
             own.pull_requests.as_ref().unwrap(),
             (policy, &jobs),
-            is_fork,
+            if is_fork { Author::Fork } else { Author::Trusted },
         );
         derived.map(|spec| json!(spec)).map_err(|error| error.to_string())
     }

@@ -137,7 +137,7 @@ impl Credentials {
 
 /// Builds the request for the next fetch, and compares it with the last one. `inline` holds the files of an inline or
 /// ConfigMap source.
-pub(super) fn resolve(
+pub(crate) fn resolve(
     workspace: &Workspace,
     History { status, record }: History<'_>,
     objects: &ReferencedObjects,

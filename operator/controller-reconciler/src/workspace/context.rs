@@ -30,7 +30,9 @@ use tokio::sync::Semaphore;
 use super::{memo::Memos, own_writes::OwnWrites};
 use crate::{
     cluster::{
-        decisions::{approvals::Approvals, operations::Operations, policies::PolicyReader},
+        decisions::{
+            approvals::Approvals, operations::Operations, plan_requests::PlanRequests, policies::PolicyReader,
+        },
         events::Events,
         gitops::GitOps,
         inputs::{flux::FluxSources, service_accounts::ServiceAccounts},
@@ -153,6 +155,7 @@ pub struct Context {
     pub policies: PolicyReader,
     pub(super) approvals: Approvals,
     pub operations: Operations,
+    pub plan_requests: PlanRequests,
     /// What this process remembers about each Workspace between reconciles.
     pub(super) memos: Memos,
     pub own_writes: OwnWrites,
@@ -183,6 +186,7 @@ impl Context {
             policies: PolicyReader::new(options.require_policy_access),
             approvals: Approvals::new(&options.admission_policy, options.require_policy_access),
             operations: Operations::new(&options.admission_policy),
+            plan_requests: PlanRequests::new(&options.admission_policy),
             client,
             cached_client,
             key,

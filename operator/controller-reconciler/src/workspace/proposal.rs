@@ -7,16 +7,17 @@
 //! A preview can use the planned outputs of its dependencies (`planned`). An unknown output becomes an unknown
 //! variable, and makes the preview *provisional*. A provisional preview has no digest.
 //!
-//! `forecast` predicts what the gate would do with a preview's plan, and `upstream` whether the Workspace would wait
+//! `submitted` reads the inputs of a PlanRequest. `forecast` predicts what the gate would do with a preview's plan, and `upstream` whether the Workspace would wait
 //! for its dependencies.
 
 mod forecast;
 mod planned;
+pub mod submitted;
 mod upstream;
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{PreviewSettings, Workspace, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
     kubernetes::workspace_ref::WorkspaceRef,
     previews::{
@@ -40,10 +41,6 @@ use ashlar_state::State;
 use ashlar_store::kube::WorkspaceKeys;
 
 use self::planned::OutputChanges;
-pub use self::{
-    forecast::{Forecast, ForecastFacts, ForecastSubject},
-    upstream::Upstream,
-};
 use super::{
     context::Context,
     observe::minimal_refresh,
@@ -67,6 +64,12 @@ use crate::{
     },
 };
 
+pub use self::{
+    forecast::{ForecastFacts, ForecastSubject},
+    upstream::Upstream,
+};
+pub use crate::resolve::preview::Author;
+
 /// A Workspace, and the objects that it references.
 pub struct Proposal<'a> {
     context: &'a Context,
@@ -76,6 +79,8 @@ pub struct Proposal<'a> {
     planned: OutputChanges,
     objects: ReferencedObjects,
     configs: SharedConfigs,
+    /// The inputs of a PlanRequest, which are resolved before its files are loaded.
+    submitted: Option<PreviewInputs>,
     pub reference: WorkspaceRef,
     pub keys: WorkspaceKeys,
     /// How the Workspace would fetch its source now.
@@ -86,10 +91,21 @@ pub struct Proposal<'a> {
 pub struct ProposedSource {
     pub files: LoadedFiles,
     pub revision: String,
-    pub is_fork: bool,
+    pub author: Author,
     pub preview: PreviewInfo,
     /// The digest of the change's previous preview for this Workspace.
     pub earlier_digest: Option<String>,
+}
+
+#[derive(Clone)]
+struct PreviewInputs {
+    /// The Workspace's own inputs, which determine the digest.
+    own: RunInputs,
+    /// What the run receives.
+    inputs: RunInputs,
+    /// See [`PreviewParams::current_values`].
+    current_values: RawValues,
+    service_account: Option<String>,
 }
 
 impl From<InputError> for Problem {
@@ -110,17 +126,9 @@ impl<'a> Proposal<'a> {
         let client = &context.cached_client;
         let reference = WorkspaceRef::of(workspace);
 
-        let dependencies = dependencies::read_direct(client, workspace).await.ok();
-        let dependencies = dependencies.map(|direct| Dependencies { states, ..direct });
+        let (dependencies, planned) = Self::read_dependencies(context, workspace, states, planned).await?;
         let objects = read_objects(context, client, &reference, workspace, dependencies.as_ref()).await;
         let (mut objects, configs) = objects.map_err(Problem::unreadable)?;
-
-        let planned = match &dependencies {
-            Some(direct) => {
-                OutputChanges::decrypt(planned, &reference.namespace, &direct.workspaces, &context.key)?
-            }
-            None => OutputChanges::default(),
-        };
         planned.apply(&workspace.spec, &mut objects);
 
         let keys = context.key.workspace(&reference.uid);
@@ -139,10 +147,27 @@ impl<'a> Proposal<'a> {
             planned,
             objects,
             configs,
+            submitted: None,
             reference,
             keys,
             fetch,
         })
+    }
+
+    /// The direct dependencies, and the outputs that their previews change.
+    async fn read_dependencies(
+        context: &Context,
+        workspace: &Workspace,
+        states: OutputStates,
+        planned: &BTreeMap<String, PlannedOutputs>,
+    ) -> Result<(Option<Dependencies>, OutputChanges), Problem> {
+        let Ok(direct) = dependencies::read_direct(&context.cached_client, workspace).await else {
+            return Ok((None, OutputChanges::default()));
+        };
+
+        let namespace = workspace.metadata.namespace.as_deref().unwrap_or_default();
+        let planned = OutputChanges::decrypt(planned, namespace, &direct.workspaces, &context.key)?;
+        Ok((Some(Dependencies { states, ..direct }), planned))
     }
 
     pub fn timeout(&self) -> std::time::Duration {
@@ -184,30 +209,19 @@ impl<'a> Proposal<'a> {
 
     /// Builds the run request for the preview of `change`. It has the preview's credentials. It also has a description
     /// of the Workspace's own credentials, so that the plan gets the digest that the Workspace's own plan would have.
-    pub async fn request(
-        &self,
-        settings: &PreviewSettings,
-        change: ProposedSource,
-    ) -> Result<RunRequest, Problem> {
+    pub async fn request(&self, change: ProposedSource) -> Result<RunRequest, Problem> {
         let context = self.context;
         let spec = &self.workspace.spec;
-        let capabilities = &context.options.capabilities;
-        self.planned.check_required(spec, &self.objects)?;
-
-        // The Workspace's own inputs determine the digest.
-        let own = resolve::run_inputs(spec, &self.objects, &self.configs, capabilities, &self.keys)?;
+        let PreviewInputs {
+            own,
+            mut inputs,
+            current_values,
+            service_account,
+        } = match self.submitted.clone() {
+            Some(submitted) => submitted,
+            None => self.preview_inputs(change.author).await?,
+        };
         let inputs_digest = resolve::digest_with(spec, &self.fetch, &change.files, &own, &self.keys);
-
-        // The run receives the preview's inputs.
-        let limits = (capabilities.previews, &capabilities.jobs);
-        let preview_spec = preview::spec(spec, settings, limits, change.is_fork)?;
-        preview::check_account(
-            settings,
-            &context.options.service_accounts,
-            &self.reference.namespace,
-        )?;
-        let service_account = preview_spec.service_account_name.clone();
-        let (mut inputs, current_values) = self.preview_inputs(preview_spec).await?;
 
         let state = self.state().await?;
         let visible = visible_text(&state.stored.state, &own);
@@ -246,6 +260,7 @@ impl<'a> Proposal<'a> {
 
         let cause = match change.preview.kind {
             ChangeKind::PullRequest { .. } => Cause::PullRequest,
+            ChangeKind::PlanRequest => Cause::PlanRequest,
         };
         let work = Work {
             kind: RunKind::Plan(kind, cause),
@@ -262,11 +277,27 @@ impl<'a> Proposal<'a> {
         Ok(request)
     }
 
-    /// Resolves `spec` with its own ServiceAccount, so that RBAC decides which variables the preview
-    /// receives. Also returns [`PreviewParams::current_values`].
-    async fn preview_inputs(&self, spec: WorkspaceSpec) -> Result<(RunInputs, RawValues), Problem> {
+    /// Resolves the preview's spec with its own ServiceAccount, so that RBAC decides which variables the preview receives.
+    async fn preview_inputs(&self, author: Author) -> Result<PreviewInputs, Problem> {
         let context = self.context;
         let client = &context.cached_client;
+        let capabilities = &context.options.capabilities;
+        let spec = &self.workspace.spec;
+        self.planned.check_required(spec, &self.objects)?;
+        let own = resolve::run_inputs(spec, &self.objects, &self.configs, capabilities, &self.keys)?;
+
+        let settings = spec.pull_requests.clone().unwrap_or_default();
+        let spec = preview::spec(
+            spec,
+            &settings,
+            (capabilities.previews, &capabilities.jobs),
+            author,
+        )?;
+        preview::check_account(
+            &settings,
+            &context.options.service_accounts,
+            &self.reference.namespace,
+        )?;
         let workspace = Workspace {
             metadata: self.workspace.metadata.clone(),
             spec,
@@ -280,7 +311,6 @@ impl<'a> Proposal<'a> {
         let mut current =
             variables::resolve(&workspace.spec, &objects, OnError::SkipVariable).unwrap_or_default();
         self.planned.apply(&workspace.spec, &mut objects);
-        let capabilities = &context.options.capabilities;
         let inputs = resolve::run_inputs(&workspace.spec, &objects, &configs, capabilities, &self.keys)
             .map_err(|error| error.within("spec.pullRequests"))?;
 
@@ -289,7 +319,12 @@ impl<'a> Proposal<'a> {
         let values: Option<RawValues> = unknown
             .map(|(name, _)| current.variables.remove_entry(name))
             .collect();
-        Ok((inputs, values.unwrap_or_default()))
+        Ok(PreviewInputs {
+            own,
+            inputs,
+            current_values: values.unwrap_or_default(),
+            service_account: workspace.spec.service_account_name,
+        })
     }
 
     /// Fails if the Workspace itself could not plan with its state.

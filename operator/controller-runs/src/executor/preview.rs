@@ -2,7 +2,7 @@
 
 use std::{pin::pin, sync::Arc, time::Duration};
 
-use ashlar_api::{Execution, Reason};
+use ashlar_api::{Execution, ProgressStatus, Reason};
 use ashlar_controller_model::{
     reporting::message::api_error,
     run::{
@@ -13,6 +13,7 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_telemetry::spans;
 use ashlar_store::kube::WorkspaceKeys;
+use tokio::{sync::watch, time::Instant};
 use tracing::Instrument;
 
 use super::job::{JobExecutor, launch::LaunchError};
@@ -26,7 +27,13 @@ use crate::run::{
     queue::FairQueue,
 };
 
+/// How often a run's state is read from memory. A user can be waiting for it at a terminal.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// How often a Job and its Pod are read while the run reports nothing.
 const JOB_POLL: Duration = Duration::from_secs(1);
+
+/// Receives the progress of a preview that is planning.
+pub type ProgressSender = watch::Sender<Option<ProgressStatus>>;
 
 pub struct PreviewExecutor {
     pub resources: Arc<SharedResources>,
@@ -47,15 +54,16 @@ impl PreviewExecutor {
         &self,
         request: RunRequest,
         keys: WorkspaceKeys,
+        progress: &ProgressSender,
         cancelled: impl Future<Output = ()>,
     ) -> Run {
         let execution = request.inputs().and_then(|inputs| inputs.job.as_ref());
         let Some((jobs, execution)) = self.jobs.as_ref().zip(execution) else {
-            return self.run_here(request, keys, cancelled).await;
+            return self.run_here(request, keys, progress, cancelled).await;
         };
 
         let result = tokio::select! {
-            result = run_job(jobs, &request, execution, &keys) => result,
+            result = run_job(jobs, &request, execution, &keys, progress) => result,
             () = cancelled => Err(RunError::Abandoned),
         };
         if let Err(error) = jobs.remove_preview(&request.info).await {
@@ -68,6 +76,7 @@ impl PreviewExecutor {
         &self,
         request: RunRequest,
         keys: WorkspaceKeys,
+        progress: &ProgressSender,
         cancelled: impl Future<Output = ()>,
     ) -> Run {
         let info = request.info.clone();
@@ -82,11 +91,15 @@ impl PreviewExecutor {
 
         let run = execute(env, request, handle.clone()).instrument(spans::run(&info, None));
         let mut task = pin!(tokio::spawn(run));
-        let result = tokio::select! {
-            result = &mut task => result,
-            () = cancelled => {
-                handle.stop.set();
-                task.await
+        let mut cancelled = pin!(cancelled);
+        let result = loop {
+            tokio::select! {
+                result = &mut task => break result,
+                () = &mut cancelled => {
+                    handle.stop.set();
+                    break task.await;
+                }
+                () = tokio::time::sleep(POLL_INTERVAL) => report(&handle.to_run(info.clone()), progress),
             }
         };
 
@@ -104,6 +117,7 @@ async fn run_job(
     request: &RunRequest,
     execution: &Execution,
     keys: &WorkspaceKeys,
+    progress: &ProgressSender,
 ) -> Result<Run, RunError> {
     let workspace = &request.info.workspace;
     let lane = request.info.lane();
@@ -120,8 +134,15 @@ async fn run_job(
         Ok(()) => {}
     }
 
+    let (mut version, mut read_at) = (None, Instant::now());
     loop {
-        tokio::time::sleep(JOB_POLL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let latest = jobs.secret_version(&request.info).await.map_err(unreadable)?;
+        if latest == version && read_at.elapsed() < JOB_POLL {
+            continue;
+        }
+        (version, read_at) = (latest, Instant::now());
+
         let current = jobs.current(&workspace.namespace, &lane, &workspace.uid).await;
         let run = match current.map_err(unreadable)? {
             Some(run) if run.info.id == request.info.id => run,
@@ -130,6 +151,13 @@ async fn run_job(
         if run.result().is_some() {
             return Ok(run);
         }
+        report(&run, progress);
+    }
+}
+
+fn report(run: &Run, sender: &ProgressSender) {
+    if let RunState::Running { progress, .. } = &run.state {
+        sender.send_if_modified(|last| last.replace(progress.clone()).as_ref() != Some(progress));
     }
 }
 

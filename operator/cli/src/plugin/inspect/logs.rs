@@ -225,6 +225,8 @@ mod tests {
                 severity: "Error".to_owned(),
                 message: ERROR.to_owned(),
                 source: None,
+                file: None,
+                line: None,
             }],
             ..RunReport::default()
         });

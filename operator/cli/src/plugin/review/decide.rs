@@ -68,6 +68,9 @@ impl Args {
 }
 
 fn parse_digest(text: &str) -> Result<String, &'static str> {
+    if text.starts_with(ashlar_api::SUBMITTED_PREFIX) {
+        return Err("a submitted plan cannot be approved or rejected; decide on the Workspace's own plan");
+    }
     if text.starts_with(ashlar_api::PROVISIONAL_PREFIX) {
         return Err("a provisional preview cannot be approved or rejected; omit its identifier");
     }

@@ -190,7 +190,7 @@ fn describe_obstacle(obstacle: &Obstacle, shown_error: Option<&str>) -> String {
 }
 
 /// Prints the obstacles, if there are any, to standard error.
-pub(super) fn print(obstacles: &[Obstacle], printer: &Printer) {
+pub(in crate::plugin) fn print(obstacles: &[Obstacle], printer: &Printer) {
     if !obstacles.is_empty() {
         printer.note(&render(obstacles, None));
     }

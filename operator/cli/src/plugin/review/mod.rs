@@ -29,6 +29,10 @@ use crate::ui::Printer;
 
 /// Runs `plan`, for a Workspace's own plan or for the previews of a pull request.
 pub(super) async fn show(client: Client, args: &plan::Args, printer: &Printer) -> anyhow::Result<()> {
+    anyhow::ensure!(
+        args.output != plan::Format::Markdown,
+        "-o markdown needs --source-dir or -f."
+    );
     match args.selection.pull_request {
         Some(number) => pull_request::plan::run(client, number, args, printer).await,
         None => plan::run(client, args, printer).await,

@@ -17,6 +17,7 @@ use ashlar_client::{
 };
 use ashlar_review::ChangeList;
 use ashlar_status::{ReasonClass, StatusView, Work};
+use clap::builder::ArgPredicate;
 use kube::Client;
 
 use super::{checks, differences, explain, plan_request, selection::Selection};
@@ -24,27 +25,34 @@ use crate::{
     plugin::{
         cluster::{self, EDIT_TIMEOUT},
         output::yaml_text,
+        submit,
     },
     ui::Printer,
 };
 
 #[derive(clap::Args)]
+#[command(mut_arg("name", |name| name.required_unless_present("filename")))]
 pub(in crate::plugin) struct Args {
     #[command(flatten)]
-    pub(super) selection: Selection,
-    /// Output format.
+    pub(in crate::plugin) selection: Selection,
+    /// Output format. `markdown` needs --source-dir or -f.
     #[arg(short, long, value_enum, default_value = "text")]
-    pub(super) output: Format,
+    pub(in crate::plugin) output: Format,
     /// How long to wait if the operator is still creating or checking the plan. With `0s`, the command does not wait.
+    /// With --source-dir or -f, the default is `1h`.
     #[arg(long, default_value = "5m", value_parser = cluster::parse_timeout)]
-    pub(super) timeout: Duration,
+    #[arg(default_value_ifs = ["source_dir", "filename"].map(|id| (id, ArgPredicate::IsPresent, "1h")))]
+    pub(in crate::plugin) timeout: Duration,
+    #[command(flatten)]
+    pub(in crate::plugin) submission: submit::Args,
 }
 
 #[derive(clap::ValueEnum, Clone, Copy, PartialEq)]
-pub(super) enum Format {
+pub(in crate::plugin) enum Format {
     Text,
     Json,
     Yaml,
+    Markdown,
 }
 
 /// Reads the Workspace once the operator has created and checked the plan for the latest edit or request, or after `timeout`.
@@ -106,7 +114,7 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
 }
 
 /// Formats a JSON document for `-o json` or `-o yaml`.
-pub(super) fn encode(json: &str, format: Format) -> anyhow::Result<String> {
+pub(in crate::plugin) fn encode(json: &str, format: Format) -> anyhow::Result<String> {
     if format != Format::Yaml {
         return Ok(escape_controls(json) + "\n");
     }
@@ -116,7 +124,7 @@ pub(super) fn encode(json: &str, format: Format) -> anyhow::Result<String> {
 
 /// The text for standard output. A long plan begins with an overview, which groups the instances that have equal or
 /// similar changes.
-pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
+pub(in crate::plugin) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
     let list = ChangeList::of(diff.clone()).ok();
     let (review, changes) = match &list {
         Some(list) => (list.review.clone(), list.changes()),
@@ -232,7 +240,7 @@ fn describe_dependency(variable: &Variable, changed_inputs: &[String]) -> Option
 
 /// Prints the rule results and the holds that `obstacles` may not mention. An *obstacle* is a reason why the plan is
 /// not applied, so a rule's warning is not one. A *hold* makes certain changes need approval.
-pub(super) fn print_rules_and_holds(
+pub(in crate::plugin) fn print_rules_and_holds(
     results: &[RuleResult],
     workspace: &Workspace,
     obstacles: &[Obstacle],

@@ -8,15 +8,15 @@ use crate::plugin::names;
 pub(in crate::plugin) struct Selection {
     /// Name of the Workspace. With --pull-request, give several, or none for all affected Workspaces.
     #[arg(id = "name", value_name = "NAME", value_parser = names::parse, required_unless_present = "pull_request")]
-    pub(super) names: Vec<String>,
+    pub(in crate::plugin) names: Vec<String>,
     /// Number of a pull request. Selects its previews instead of the Workspace's own plan.
     #[arg(long, value_name = "NUMBER", value_parser = parse_number)]
-    pub(super) pull_request: Option<i64>,
+    pub(in crate::plugin) pull_request: Option<i64>,
 }
 
 impl Selection {
     /// The Workspace of a command without `--pull-request`.
-    pub(super) fn single(&self) -> anyhow::Result<&str> {
+    pub(in crate::plugin) fn single(&self) -> anyhow::Result<&str> {
         match self.names.as_slice() {
             [name] => Ok(name),
             _ => bail!("Name one Workspace. Several names need --pull-request."),

@@ -17,7 +17,7 @@ mod view;
 
 use std::sync::Arc;
 
-use ashlar_api::{ApprovalStatus, PROVISIONAL_PREFIX, PlanApproval};
+use ashlar_api::{ApprovalStatus, PlanApproval};
 use ashlar_client::{obstacles, plan};
 use ashlar_review::ChangeList;
 use askama::Template;
@@ -205,10 +205,10 @@ pub(super) async fn text(
     Ok(([(CONTENT_TYPE, "text/plain; charset=utf-8")], body).into_response())
 }
 
-/// The plan's full digest, with the prefix `sha256:` that a URL omits. A *provisional* preview, which depends on
-/// outputs that are not known yet, has an identifier instead of a digest. A URL contains that identifier in full.
+/// The plan's full digest, with the prefix `sha256:` that a URL omits. A preview that cannot be approved has an
+/// identifier instead of a digest. A URL contains that identifier with its prefix.
 fn digest_of(target: &Target) -> String {
-    if target.digest.starts_with(PROVISIONAL_PREFIX) {
+    if target.digest.contains(':') {
         target.digest.clone()
     } else {
         format!("sha256:{}", target.digest)

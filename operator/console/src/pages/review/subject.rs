@@ -33,6 +33,8 @@ pub(super) enum Stage {
     Denied,
     /// It depends on outputs that are not known yet, so no decision can refer to it.
     Provisional,
+    /// It is the preview of a submitted manifest, so no decision can refer to it.
+    Submitted,
     /// The Workspace is in `PlanOnly` mode, so the plan is never applied.
     PlanOnly,
     NoChanges,
@@ -201,6 +203,7 @@ impl<'a> Records<'a> {
             _ if status.state != PullRequestState::Open => Stage::Closed,
             _ if !is_latest => Stage::Replaced,
             _ if plan.is_provisional() => Stage::Provisional,
+            _ if !plan.has_digest() => Stage::Submitted,
             _ if self.workspace.spec.mode == Mode::PlanOnly => Stage::PlanOnly,
             PreviewPhase::Planned => Stage::Open,
             _ => Stage::Denied,

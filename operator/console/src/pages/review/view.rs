@@ -102,6 +102,7 @@ impl Review<'_> {
             (Stage::Open, _) => ("Needs approval", "warning"),
             (Stage::Denied, _) => ("Denied", "danger"),
             (Stage::Provisional, _) => ("Provisional", "warning"),
+            (Stage::Submitted, _) => ("Submitted manifest", "accent"),
             (Stage::PlanOnly, _) => ("Plan only", "neutral"),
             (Stage::NoChanges, _) => ("No changes", "success"),
             (Stage::Started, _) => ("Apply started", "info"),
@@ -143,7 +144,7 @@ impl Review<'_> {
             (Stage::Denied, _) => "A PlanPolicy denies this plan, so it cannot be approved.",
             (Stage::Open, None) => workspace::ready(&self.header.status).map_or("", |ready| &ready.message),
             (Stage::PlanOnly, _) => "The Workspace is in PlanOnly mode, so it applies no plan.",
-            (Stage::Provisional, _) => {
+            (Stage::Provisional | Stage::Submitted, _) => {
                 "There is nothing to approve yet. Review the Workspace's own plan after the merge."
             }
             (Stage::NoChanges, _) => "There is nothing to approve.",

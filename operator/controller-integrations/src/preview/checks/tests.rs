@@ -8,6 +8,7 @@ use ashlar_controller_model::{
     kubernetes::workspace_ref::WorkspaceRef, previews::planned_outputs::PlannedOutputs,
 };
 use ashlar_controller_reconciler::policy::checks::disabled;
+use ashlar_report::finding::PreviewFinding;
 use jiff::Timestamp;
 use serde_json::json;
 
@@ -16,7 +17,6 @@ use crate::preview::{
     entry::DecidedPlans,
     evaluation::{Evaluation, Planned, PlannedFiles},
     examples,
-    finding::PreviewFinding,
 };
 
 /// A change whose preview has just ended, and requires one check.

@@ -2,10 +2,11 @@
 
 use ashlar_api::{PlanStatus, PreviewPhase, Standing, WorkspacePreview};
 use ashlar_controller_model::run::result::{Outcome, PlanContents};
+use ashlar_report::basis::Caveat;
 use jiff::Timestamp;
 
 use super::{Evaluation, PlannedFiles};
-use crate::preview::{basis::Caveat, entry::record, examples};
+use crate::preview::{entry::record, examples};
 
 fn recorded(evaluation: Evaluation) -> WorkspacePreview {
     let mut entry = WorkspacePreview::default();

@@ -3,18 +3,16 @@
 use ashlar_api::{CheckPhase, PreviewPhase, Reason, RuleEffect, Workspace};
 use ashlar_controller_model::previews::planned_outputs::PlannedOutputs;
 use ashlar_controller_reconciler::policy::Problem;
+use ashlar_report::{check_state::record_checks, finding::PreviewFinding, omissions::MAX_DEPENDENTS};
 use jiff::Timestamp;
 use kube::ResourceExt;
 use serde_json::json;
 
 use super::*;
 use crate::preview::{
-    chain::MAX_DEPENDENTS,
-    check_state::record_checks,
     entry::is_unfinished,
     evaluation::{Evaluation, Planned, PlannedFiles},
     examples::{self, DIAMOND},
-    finding::PreviewFinding,
 };
 
 fn basis(policies: &str) -> WorkspaceBasis {

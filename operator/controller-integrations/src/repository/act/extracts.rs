@@ -6,9 +6,8 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{Plan, PlanDiff, PlanRef, PlanSpec, PullRequestStatus};
+use ashlar_report::comment::{CheckOutputs, Extract, Extracts, affected, ranked_checks};
 use kube::Api;
-
-use crate::repository::comment::{CheckOutputs, Extract, Extracts, affected, ranked_checks};
 
 /// The number of diffs that one comment uses.
 const MAX_DIFFS: usize = 500;

@@ -13,7 +13,9 @@ use ashlar_api::Run;
 use ashlar_controller_model::{
     kubernetes::field_manager::patch_params, previews::preview::ChangeKind, reporting::message::api_error,
 };
-use ashlar_controller_reconciler::cluster::inputs::output_states::OutputStates;
+use ashlar_controller_reconciler::{
+    cluster::inputs::output_states::OutputStates, workspace::proposal::Author,
+};
 use ashlar_githost::{Host, HostError, HostErrorKind};
 use kube::{ResourceExt, api::Patch};
 use serde_json::json;
@@ -23,11 +25,13 @@ use self::{
     report::{ReportError, Reporter},
 };
 use super::{
-    compare::{MergePreview, RepositoryAccess, trees::Downloads},
+    compare::{MergePreview, RepositoryAccess, manifests::ManifestComparer, trees::Downloads},
     connection::Connection,
     model::{
         decision::{QueueStatus, Report, Reporting, RepositoryDecision},
         failure::host_problem,
+        manifest_work::ComparedManifests,
+        manifests,
         memory::{Memory, PreviewKey, QueueRejection},
         observation::RepositoryObservation,
         request::TrackedRequest,
@@ -36,6 +40,7 @@ use super::{
 };
 use crate::{
     preview::{
+        checks_io,
         planner::{Planner, ProposedChange},
         tasks::PreviewTasks,
         tracker::{CheckUpdate, DuePreview},
@@ -51,6 +56,8 @@ const RETRY_AFTER_POLL: Duration = Duration::from_secs(1);
 pub(super) struct Actor<'a> {
     task: &'a Task,
     pub(super) previews: PreviewTasks<PreviewKey>,
+    /// The comparisons of manifests, by the number of the pull request and their basis.
+    pub(super) comparisons: PreviewTasks<(i64, String), ComparedManifests>,
     downloads: Downloads,
     extracts: ExtractCache,
 }
@@ -60,6 +67,7 @@ impl<'a> Actor<'a> {
         Self {
             task,
             previews: PreviewTasks::new(),
+            comparisons: PreviewTasks::new(),
             downloads: Downloads::default(),
             extracts: ExtractCache::default(),
         }
@@ -72,20 +80,15 @@ impl<'a> Actor<'a> {
         connection: &mut Connection,
         memory: &mut Memory,
     ) -> kube::Result<()> {
-        let context = self.task.context();
-
-        // `decide` has already recorded the next four actions as done, so no error may skip them. They must stay above
+        // `decide` has already recorded the next actions as done, so no error may skip them. They must stay above
         // the first `?`.
         for key in &decision.cancelled {
             self.previews.cancel(key);
         }
-        if let Some(checker) = &context.options.checker {
-            for export in &decision.released {
-                checker.release(&export.scope, &export.digest).await;
-            }
-        }
+        checks_io::release(self.task, &decision.released).await;
         if let Some(host) = connection.host() {
             self.start_previews(decision.started, observed, host, memory);
+            self.start_comparisons(&decision.compared, observed, host, memory);
         }
         for update in decision.checked {
             self.record_checks(update).await;
@@ -127,7 +130,9 @@ impl<'a> Actor<'a> {
             let downloads = step_downloads.for_request();
 
             for preview in previews {
-                let target = &observed.expected.targets.by_name[&preview.workspace];
+                let Some(target) = observed.expected.targets.of(number, &preview.workspace) else {
+                    continue;
+                };
                 let key = PreviewKey {
                     number,
                     workspace: preview.workspace.clone(),
@@ -145,14 +150,37 @@ impl<'a> Actor<'a> {
                     target_branch: request.status.target_branch.clone(),
                     merge_base: request.status.merge_base.clone(),
                     has_place: request.has_place,
-                    repository: RepositoryAccess {
-                        url: observed.expected.repository.spec.url.clone(),
-                        secret: host.git_secret(),
-                    },
+                    repository: access(observed, host),
                     downloads: downloads.clone(),
                 };
                 self.previews.start(key, |cancellation| preview.run(cancellation));
             }
+        }
+    }
+
+    fn start_comparisons(
+        &mut self,
+        numbers: &[i64],
+        observed: &RepositoryObservation<'_>,
+        host: &Host,
+        memory: &Memory,
+    ) {
+        let repository = observed.expected.repository;
+        let downloads = self.downloads.for_step();
+        for number in numbers {
+            let status = &memory.requests[number].status;
+            let comparer = ManifestComparer {
+                services: self.task.services.clone(),
+                repository: access(observed, host),
+                downloads: downloads.for_request(),
+                target_branch: status.target_branch.clone(),
+                head: status.head_commit.clone(),
+                merge_base: status.merge_base.clone(),
+                paths: repository.spec.pull_requests.manifest_paths.clone(),
+            };
+            let key = (*number, manifests::basis(repository, status));
+            self.comparisons
+                .start(key, |cancellation| comparer.run(cancellation));
         }
     }
 
@@ -219,6 +247,13 @@ impl<'a> Actor<'a> {
     }
 }
 
+fn access(observed: &RepositoryObservation<'_>, host: &Host) -> RepositoryAccess {
+    RepositoryAccess {
+        url: observed.expected.repository.spec.url.clone(),
+        secret: host.git_secret(),
+    }
+}
+
 fn proposed_change(request: &TrackedRequest) -> ProposedChange {
     ProposedChange {
         kind: ChangeKind::PullRequest {
@@ -227,7 +262,12 @@ fn proposed_change(request: &TrackedRequest) -> ProposedChange {
         name: request.object.name_any(),
         uid: request.object.uid().unwrap_or_default(),
         revision: request.status.head_commit.clone(),
-        is_untrusted: request.status.fork,
+        author: if request.status.fork {
+            Author::Fork
+        } else {
+            Author::Trusted
+        },
+        expires_at: None,
     }
 }
 

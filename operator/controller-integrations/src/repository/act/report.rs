@@ -8,17 +8,19 @@ use std::time::Duration;
 use ashlar_api::{CommentMode, Plan, PullRequestState};
 use ashlar_controller_model::reporting::time::status_time;
 use ashlar_githost::{Comment, Host, HostError};
+use ashlar_report::{
+    basis::ShortHash,
+    comment::{CheckOutputs, Extracts},
+};
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
 use super::extracts::{ExtractCache, read_check_outputs};
 use crate::{
-    preview::basis::ShortHash,
     repository::{
-        comment::{CheckOutputs, Extracts, render_draft},
         model::{
-            decision::{CommentDraft, Report, StatusUpdate},
-            request::TrackedRequest,
+            decision::{Report, StatusUpdate},
+            request::{CommentDraft, TrackedRequest},
         },
         store,
     },
@@ -168,7 +170,7 @@ impl Reporter<'_> {
                 check_outputs = read_check_outputs(&api, &request.status).await?;
             }
         }
-        Ok(render_draft(draft, request, &extracts, &check_outputs))
+        Ok(request.render(draft, &extracts, &check_outputs))
     }
 
     /// Claims the right to create the comment, by storing the current time in the status.

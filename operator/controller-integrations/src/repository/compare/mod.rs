@@ -11,10 +11,13 @@
 //! | `files` | Loads the Workspace's files from the target branch and from the merge, and compares them |
 //! | `reach` | Compares every file that the Workspace could use, if its files cannot be loaded |
 //! | `removal` | The result for a pull request that removes the root module |
+//! | `manifests`, `submitted` | Compares the manifests, and previews one that CI has submitted |
 
 mod files;
+pub(super) mod manifests;
 mod reach;
 mod removal;
+mod submitted;
 pub(super) mod trees;
 
 use std::sync::Arc;
@@ -25,7 +28,7 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_reconciler::workspace::proposal::Proposal;
 use ashlar_githost::same_repository;
-use ashlar_sources::Credentials;
+use ashlar_sources::{Credentials, FetchError};
 use kube::ResourceExt;
 
 use self::{
@@ -60,8 +63,26 @@ pub(super) struct RepositoryAccess {
     pub(super) secret: ObjectData,
 }
 
+impl RepositoryAccess {
+    fn branch(&self, name: &str) -> Result<TargetBranch, FetchError> {
+        Ok(TargetBranch {
+            url: self.url.clone(),
+            credentials: Credentials::from_secret(&self.secret)?,
+            submodules: false,
+            name: name.to_owned(),
+        })
+    }
+}
+
 impl MergePreview {
     pub(super) async fn run(self, mut cancellation: Cancellation) -> Evaluation {
+        if let Some(submitted) = self.target.submitted.clone() {
+            return match self.into_submitted(submitted.request) {
+                Ok(preview) => Box::pin(preview.run(cancellation)).await,
+                Err(evaluation) => evaluation,
+            };
+        }
+
         let prepared = tokio::select! {
             prepared = Box::pin(self.prepare()) => prepared,
             () = cancellation.requested() => return Evaluation::Interrupted,
@@ -202,8 +223,7 @@ impl MergePreview {
     }
 
     fn branch_of_repository(&self) -> Result<TargetBranch, Evaluation> {
-        let credentials = Credentials::from_secret(&self.repository.secret).map_err(source_failed)?;
-        Ok(self.branch_at(&self.repository.url, credentials))
+        self.repository.branch(&self.target_branch).map_err(source_failed)
     }
 
     async fn trees(&self, target: TargetBranch) -> Result<Arc<Trees>, Evaluation> {

@@ -7,11 +7,10 @@
 use std::{collections::BTreeSet, fs, io, os::unix::fs::PermissionsExt, path::Path};
 
 use ashlar_api::WorkspaceSpec;
+use ashlar_config::paths::{EVERYTHING, referenced, resolve};
 use ashlar_controller_model::sources::source::FetchRequest;
 use serde_json::json;
 
-/// The path of the source's root directory, which contains every file.
-const EVERYTHING: &str = "";
 /// A larger file is not compared, and counts as changed.
 const MAX_FILE_BYTES: u64 = 64 << 20;
 
@@ -147,7 +146,7 @@ fn searchable_text(path: &str, content: Vec<u8>) -> Option<String> {
 }
 
 /// The content, if both paths are files with the same content and the same executable bit.
-fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
+pub(super) fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
     if !before.is_file() || !after.is_file() {
         return Ok(None);
     }
@@ -161,63 +160,6 @@ fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
 
     let content = fs::read(before)?;
     Ok((content == fs::read(after)?).then_some(content))
-}
-
-/// Finds the paths with `..` in `text`, and resolves each from each of the `directories`. For example, `"../shared"` from
-/// `envs/prod` gives `envs/shared`.
-fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
-    let everything = vec![EVERYTHING.to_owned()];
-    // These can climb any number of directories, as `join("/", ["..", ".."])` does.
-    if text.contains("dirname(") || text.matches("\"..\"").count() > 1 {
-        return everything;
-    }
-
-    let is_separator = |character: char| !character.is_alphanumeric() && !"._-/".contains(character);
-    let mut found = Vec::new();
-    let mut offset = 0;
-    for piece in text.split_inclusive(is_separator) {
-        let before = &text[..offset];
-        let path = piece.trim_end_matches(is_separator);
-        offset += piece.len();
-        if !path.split('/').any(|name| name == "..") {
-            continue;
-        }
-
-        // A path that follows an interpolation or a format verb, as in `"${var.dir}/../x"`, can start anywhere.
-        let has_known_start = ["path.module}", "path.root}", "path.cwd}"]
-            .iter()
-            .any(|start| before.ends_with(start));
-        if !has_known_start && (path.starts_with('/') || before.ends_with(['}', '%'])) {
-            return everything;
-        }
-
-        // An interpolation or a glob can continue the last name, as in `"../env-${var.name}"`. Its whole
-        // directory then counts.
-        let is_complete = piece.ends_with('"') || path.ends_with("..");
-        let known = match path.rsplit_once('/') {
-            Some((directory, _)) if !is_complete => directory,
-            _ => path,
-        };
-        found.extend(
-            directories
-                .iter()
-                .filter_map(|directory| resolve(directory, known)),
-        );
-    }
-    found
-}
-
-/// Joins `path` to `directory`, and removes `.` and `..`. Returns `None` for a path that leaves the source.
-fn resolve(directory: &str, path: &str) -> Option<String> {
-    let mut names = Vec::new();
-    for name in directory.split('/').chain(path.split('/')) {
-        match name {
-            "" | "." => {}
-            ".." => names.truncate(names.len().checked_sub(1)?),
-            _ => names.push(name),
-        }
-    }
-    Some(names.join("/"))
 }
 
 fn is_within(path: &str, directory: &str) -> bool {

@@ -10,14 +10,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{PullRequestStatus, WorkspaceKey};
+use ashlar_report::{
+    basis::Caveat,
+    omissions::{ManifestCoverage, Omissions},
+};
 
 use crate::{
-    preview::{basis::Caveat, chain::Chain, entry::changes_outputs},
+    preview::{
+        chain::Chain,
+        entry::{self, changes_outputs},
+    },
     repository::model::{
         branch::Branch,
         memory::Memory,
         observation::RepositoryObservation,
-        omissions::{Links, Omissions, dependents},
+        omissions::{Links, dependents},
         target::Targets,
     },
 };
@@ -34,7 +41,17 @@ pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
             links: &observed.links,
             status: &request.status,
         };
-        let omissions = coverage.omissions(&observed.of_request(request.number()).changed_upstreams);
+        let mut omissions = coverage.omissions(&observed.of_request(request.number()).changed_upstreams);
+        if !observed
+            .expected
+            .repository
+            .spec
+            .pull_requests
+            .manifest_paths
+            .is_empty()
+        {
+            omissions.manifests = ManifestCoverage::Previewed;
+        }
 
         if omissions != request.omissions {
             request.report.is_current = false;
@@ -67,6 +84,11 @@ impl Coverage<'_> {
         let mut unpreviewed: BTreeSet<String> = self.on_target_branch(&self.targets.unpreviewed).collect();
         let terminating: Vec<String> = self.on_target_branch(&self.targets.terminating).collect();
 
+        let is_submitted = |name: &str| {
+            entry::find(&self.status.workspaces, name).is_some_and(|entry| entry.submission.is_some())
+        };
+        unpreviewed.retain(|name| !is_submitted(name));
+
         let mut sources = foreign.clone();
         sources.extend(unpreviewed.iter().map(|name| self.key(name)));
         let flow = self.follow_outputs(sources);
@@ -76,7 +98,7 @@ impl Coverage<'_> {
             .targets
             .by_name
             .iter()
-            .filter(|(_, target)| matches!(target.branch, Branch::None(_)));
+            .filter(|(name, target)| matches!(target.branch, Branch::None(_)) && !is_submitted(name));
         unpreviewed.extend(pinned.map(|(name, _)| name.clone()));
 
         let mut dependents: Vec<String> = flow
@@ -96,6 +118,7 @@ impl Coverage<'_> {
                 .workspaces
                 .iter()
                 .any(|entry| Caveat::OverLimit.applies_to(entry)),
+            ..Omissions::default()
         }
     }
 

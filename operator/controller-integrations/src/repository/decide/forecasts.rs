@@ -8,12 +8,10 @@ use ashlar_api::{
     Obstacle, ObstacleEffect, PullRequest, PullRequestStatus, Reason, Remover, WorkspacePreview,
 };
 use ashlar_controller_reconciler::workspace::proposal::{ForecastFacts, ForecastSubject, Upstream};
+use ashlar_report::basis::PreviewBasis;
 
 use crate::{
-    preview::{
-        basis::PreviewBasis,
-        entry::{self, has_forecast},
-    },
+    preview::entry::{self, has_forecast},
     repository::model::{
         memory::Memory,
         observation::{ForecastInputs, RepositoryObservation},
@@ -84,9 +82,31 @@ fn predict(memory: &mut Memory, observed: &RepositoryObservation<'_>, inputs: &F
             now: observed.now,
         };
 
-        for request in memory.open_mut() {
+        let is_ordinary = |request: &&mut TrackedRequest| {
+            entry::find(&request.status.workspaces, name).is_some_and(|entry| entry.submission.is_none())
+        };
+        for request in memory.open_mut().filter(is_ordinary) {
             record(&facts, name, request);
         }
+    }
+
+    // No approval counts for a submitted manifest.
+    for ((number, name), upstream) in &inputs.submitted {
+        let target = observed.expected.targets.of(*number, name);
+        let (Some(target), Some(request)) = (target, memory.requests.get_mut(number)) else {
+            continue;
+        };
+        let facts = ForecastFacts {
+            workspace: &target.workspace,
+            admission: inputs.admission,
+            policies: &inputs.policies,
+            reviews: &Ok(Vec::new()),
+            upstream,
+            is_new_to_flux: &Ok(false),
+            requests: Vec::new(),
+            now: observed.now,
+        };
+        record(&facts, name, request);
     }
 }
 
@@ -98,7 +118,7 @@ fn record(facts: &ForecastFacts<'_>, name: &str, request: &mut TrackedRequest) {
     };
 
     let mut forecast = facts.forecast(ForecastSubject {
-        request: &request.object.spec,
+        request: Some(&request.object.spec),
         entry: &previews[index],
         drift: entry::recorded_drift(&previews[index]),
         previews,

@@ -15,6 +15,8 @@ use crate::repository::model::{
 };
 
 const GONE: &str = "The Workspace is deleted, or no longer previews this branch.";
+const SUBMITTED: &str =
+    "The manifest takes effect when it reaches the cluster. The Workspace's status then has the result.";
 
 pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) {
     for request in memory.requests.values_mut().filter(|request| request.is_merged()) {
@@ -40,6 +42,7 @@ fn update_outcomes(request: &mut TrackedRequest, observed: &RepositoryObservatio
 
     for entry in status.workspaces.iter_mut().filter(|entry| is_followed(entry)) {
         let found = match targets.by_name.get(&entry.name) {
+            _ if entry.submission.is_some() => Some(outcome(MergePhase::NotTracked, SUBMITTED)),
             // The name of the default branch is not known yet, so the entry retains its outcome.
             Some(target) if target.branch == Branch::Default => None,
             Some(target) if target.follows(&status.target_branch) => {

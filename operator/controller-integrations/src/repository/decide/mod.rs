@@ -10,6 +10,7 @@
 //! | Module | Decides |
 //! |---|---|
 //! | `previews` | Which entries are outdated, and which previews start and stop |
+//! | `manifests` | When manifests are compared, and which entries come from PlanRequests |
 //! | `coverage` | Which Workspaces a merge may change without a preview |
 //! | `verdict` | The result of an open pull request |
 //! | `forecasts` | What would stop each previewed plan after a merge |
@@ -19,6 +20,7 @@
 
 mod coverage;
 mod forecasts;
+mod manifests;
 mod merges;
 mod previews;
 mod report;
@@ -56,6 +58,7 @@ pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
     memory.for_each_open(|request, tracker| {
         let listing = &listings[&request.number()];
         verdict::update(request, listing, observed);
+        manifests::start_due(request, observed, &mut decision);
         previews::start_due(request, tracker, listing, observed, &mut decision);
     });
 

@@ -66,6 +66,7 @@ pub(super) fn update_entries(
         let has_records = |entry: &WorkspacePreview| entry.run.is_some() || entry::has_any_plan(entry);
         request.needs_pruning |= entries != *before && before.iter().any(has_records);
         request.status.workspaces = entries;
+        super::manifests::mark_entries(request, observed);
     }
 }
 
@@ -83,6 +84,9 @@ fn one_for_each_workspace(
         entry.name = name.to_owned();
         if entry.allowed_by.is_none() {
             entry.allowed_by = facts.permissions.get(name).cloned();
+        }
+        if let (Some(edits), Some(user)) = (&mut entry.unpreviewed_edits, facts.acceptances.get(name)) {
+            edits.accepted_by = Some(user.clone());
         }
         entries.push(entry);
     }
@@ -122,7 +126,7 @@ pub(super) fn start_due(
     }
 
     let is_due = |entry: &WorkspacePreview| {
-        let Some(target) = observed.expected.targets.by_name.get(&entry.name) else {
+        let Some(target) = observed.expected.targets.of(request.number(), &entry.name) else {
             return false;
         };
         let Some(retry_at) = entry.retry_at.as_ref().map(|time| time.0) else {

@@ -10,21 +10,20 @@ use std::time::Duration;
 
 use ashlar_api::{CommentMode, MergePhase, PreviewPhase, PreviewResult, PullRequestState, WorkspacePreview};
 use ashlar_clock::Instant;
+use ashlar_report::{
+    basis::ShortHash,
+    check_state::is_in_progress,
+    comment::{CheckOutputs, Extracts},
+};
 use kube::ResourceExt;
 use serde_json::json;
 
-use crate::{
-    preview::{basis::ShortHash, check_state::is_in_progress},
-    repository::{
-        comment::{self, CheckOutputs, Extracts},
-        model::{
-            decision::{CommentDraft, QueueStatus, Report, Reporting, RepositoryDecision, StatusUpdate},
-            memory::Memory,
-            observation::RepositoryObservation,
-            request::TrackedRequest,
-            statuses::SharedStatuses,
-        },
-    },
+use crate::repository::model::{
+    decision::{QueueStatus, Report, Reporting, RepositoryDecision, StatusUpdate},
+    memory::Memory,
+    observation::RepositoryObservation,
+    request::{CommentDraft, TrackedRequest},
+    statuses::SharedStatuses,
 };
 
 /// How long work must be in progress before that is reported. Work that ends sooner is reported only by its result.
@@ -106,7 +105,7 @@ fn is_working(request: &TrackedRequest) -> bool {
 
     let mut entries = request.status.workspaces.iter();
     match request.status.state {
-        PullRequestState::Open => entries.any(is_previewing),
+        PullRequestState::Open => request.manifest_work.running.is_some() || entries.any(is_previewing),
         PullRequestState::Merged => entries.any(is_applying),
         PullRequestState::Closed => false,
     }
@@ -163,7 +162,7 @@ impl Reporter<'_> {
             hash: String::new(),
         };
 
-        let outline = comment::render_draft(&draft, request, &Extracts::new(), &CheckOutputs::new());
+        let outline = request.render(&draft, &Extracts::new(), &CheckOutputs::new());
         draft.hash = ShortHash::of(&json!([outline, mode, content_ids(request, mode)])).to_string();
 
         let is_posted = request.status.report.comment_hash.as_ref() == Some(&draft.hash);

@@ -6,19 +6,19 @@
 //! *entry* is the record of one Workspace's preview in the status of the pull request.
 
 use ashlar_api::{PreviewResult, WorkspacePreview};
+use ashlar_report::{
+    comment::summarize,
+    finding::PreviewFinding,
+    omissions::{Following, Omissions},
+};
 
 use crate::{
-    preview::{finding::PreviewFinding, listing::Listing},
-    repository::{
-        comment::summarize,
-        model::{
-            failure::HostFailure,
-            observation::RepositoryObservation,
-            omissions::Omissions,
-            places::{AT_LIMIT, awaits_place},
-            request::TrackedRequest,
-            target::Following,
-        },
+    preview::listing::Listing,
+    repository::model::{
+        failure::HostFailure,
+        observation::RepositoryObservation,
+        places::{AT_LIMIT, awaits_place},
+        request::TrackedRequest,
     },
 };
 
@@ -72,6 +72,12 @@ fn gather<'a>(
     if awaits_place(request) {
         evidence.push(PreviewEvidence::Unknown(AT_LIMIT));
     }
+    let rendering = targets.renderings.get(&request.number());
+    evidence.extend(
+        request
+            .manifest_gap(observed.expected.repository, rendering)
+            .map(PreviewEvidence::Unknown),
+    );
     if targets.following(&request.status.target_branch) == Following::Others {
         evidence.push(PreviewEvidence::Unfollowed);
     }
@@ -138,7 +144,7 @@ mod tests {
     use ashlar_api::PreviewPhase;
 
     use super::*;
-    use crate::preview::basis::Caveat;
+    use ashlar_report::basis::Caveat;
 
     fn app(phase: PreviewPhase) -> WorkspacePreview {
         WorkspacePreview {
@@ -159,7 +165,7 @@ mod tests {
             (
                 app(PreviewPhase::Unaffected),
                 Succeeded,
-                "No Workspace is affected",
+                "No module is affected; manifests are not previewed",
             ),
             (app(PreviewPhase::Skipped), Pending, "1 Workspace skipped (app)"),
             (app(PreviewPhase::Waiting), Pending, "1 Workspace waiting (app)"),

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use ashlar_clock::Instant;
 use ashlar_githost::{CommitStatus, StatusState};
 
-use super::memory::PreviewKey;
+use super::{memory::PreviewKey, request::CommentDraft};
 use crate::preview::{
     checks::Export,
     tracker::{CheckUpdate, DuePreview},
@@ -22,6 +22,8 @@ pub(crate) struct RepositoryDecision {
     pub(crate) released: Vec<Export>,
     /// The previews to start, with the number of their pull request.
     pub(crate) started: Vec<(i64, Vec<DuePreview>)>,
+    /// The numbers of the pull requests whose manifests are to be compared.
+    pub(crate) compared: Vec<i64>,
     /// The new results of checks, to record in the Runs of the previews.
     pub(crate) checked: Vec<CheckUpdate>,
     pub(crate) queue_statuses: Vec<QueueStatus>,
@@ -57,18 +59,6 @@ pub(crate) struct Report {
     pub(crate) comment: Option<CommentDraft>,
     /// `None` if the commit statuses are current.
     pub(crate) statuses: Option<StatusUpdate>,
-}
-
-/// A comment without the diffs and the output of checks, which are read only when it is posted.
-pub(crate) struct CommentDraft {
-    /// The HTML comment by which the task recognizes its comment.
-    pub(crate) marker: String,
-    /// The pull request's page in the console.
-    pub(crate) link: Option<String>,
-    /// Whether the comment shows attributes, diffs, error messages and the output of checks.
-    pub(crate) is_detailed: bool,
-    /// The value of `commentHash` once it is posted.
-    pub(crate) hash: String,
 }
 
 pub(crate) struct StatusUpdate {

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::Repository;
+use ashlar_report::basis::{PreviewBasis, ShortHash};
 use serde_json::json;
 
 use super::{request::TrackedRequest, target::Targets};
 use crate::preview::{
-    basis::{PreviewBasis, ShortHash},
     chain::Chain,
     listing::{Listing, WorkspaceBasis},
 };
@@ -23,15 +23,24 @@ pub(crate) struct Expectations<'a> {
     pub(crate) targets: &'a Targets,
     /// What each previewed Workspace contributes to the basis of its entries, by name.
     bases: BTreeMap<&'a str, WorkspaceBasis>,
+    /// The same for the submitted manifests, by the number of the pull request and the name.
+    submitted: BTreeMap<(i64, &'a str), WorkspaceBasis>,
 }
 
 impl<'a> Expectations<'a> {
     /// `policies` identifies the rules of the PlanPolicies.
     pub(crate) fn new(repository: &'a Repository, targets: &'a Targets, policies: &str) -> Self {
         let by_name = targets.by_name.iter();
+        let mut submitted = BTreeMap::new();
+        for (number, rendering) in &targets.renderings {
+            let bases = rendering.targets.iter();
+            submitted.extend(bases.map(|(name, target)| ((*number, name.as_str()), target.basis(policies))));
+        }
+
         Self {
             repository,
             targets,
+            submitted,
             bases: by_name
                 .map(|(name, target)| (name.as_str(), target.basis(policies)))
                 .collect(),
@@ -45,23 +54,30 @@ impl<'a> Expectations<'a> {
             repository,
             targets,
             bases: BTreeMap::new(),
+            submitted: BTreeMap::new(),
         }
     }
 
     /// The expected basis of the pull request's entries, for each Workspace that follows the pull request's target
-    /// branch.
+    /// branch, or whose manifest was submitted.
     pub(crate) fn listing(&self, request: &TrackedRequest) -> Listing<'_> {
         let branch = &request.status.target_branch;
         let followers = self
             .bases
             .iter()
             .filter(|(name, _)| self.targets.by_name[**name].follows(branch));
+        let submitted = self
+            .submitted
+            .iter()
+            .filter(|((number, _), _)| *number == request.number());
+        let mut bases = BTreeMap::from_iter(followers.map(|(name, basis)| (*name, basis)));
+        bases.extend(submitted.map(|((_, name), basis)| (*name, basis)));
 
         Listing {
             change: self.change_hash(request),
             pause: self.is_ignored_draft(request).then_some(DRAFT),
-            bases: followers.map(|(name, basis)| (*name, basis)).collect(),
-            chain: Chain::for_previews(&self.targets.workspaces_on(branch)),
+            bases,
+            chain: Chain::for_previews(&self.targets.proposed_workspaces(request.number(), branch)),
         }
     }
 

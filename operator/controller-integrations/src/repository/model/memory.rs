@@ -76,7 +76,7 @@ impl Memory {
             return tracker.record_result(&mut [], &key.workspace, evaluation, None, now);
         };
 
-        request.needs_pruning |= matches!(evaluation, Evaluation::Planned(_) | Evaluation::Failed(..));
+        request.needs_pruning |= evaluation.has_records();
         let scope = check_scope(request, targets, &key.workspace);
         let entries = if request.is_open() {
             &mut request.status.workspaces[..]
@@ -136,7 +136,7 @@ impl Memory {
 
 fn check_scope(request: &TrackedRequest, targets: &Targets, workspace: &str) -> Option<CheckScope> {
     Some(CheckScope {
-        workspace: WorkspaceRef::of(&targets.by_name.get(workspace)?.workspace),
+        workspace: WorkspaceRef::of(&targets.of(request.number(), workspace)?.workspace),
         pull_request: Some(request.object.spec.object_name()),
     })
 }

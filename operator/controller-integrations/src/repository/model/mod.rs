@@ -21,7 +21,8 @@
 //! | `expectations` | The inputs from which current entries must have been computed |
 //! | `transition`, `merged` | How a push, a close or the merge changes a PullRequest's status |
 //! | `outcome` | What a Workspace has done with a merge |
-//! | `omissions` | The Workspaces that a report does not cover |
+//! | `manifests`, `manifest_work` | Whether a pull request changes manifests, and what CI has submitted for them |
+//! | `omissions` | The links through which a merge reaches Workspaces that a report does not cover |
 //! | `places`, `size_limit` | The limits on planned pull requests, and on the size of a status |
 //! | `statuses` | The commit statuses of each pull request |
 
@@ -29,6 +30,8 @@ pub(super) mod branch;
 pub(super) mod decision;
 pub(super) mod expectations;
 pub(super) mod failure;
+pub(super) mod manifest_work;
+pub(super) mod manifests;
 pub(super) mod memory;
 pub(super) mod merged;
 pub(super) mod observation;

@@ -43,6 +43,8 @@ pub(crate) struct RepositoryObservation<'a> {
 pub(crate) struct RequestFacts {
     /// By Workspace name, the user who allowed that Workspace to preview a fork's head commit.
     pub(crate) permissions: BTreeMap<String, String>,
+    /// By Workspace name, the user who accepted the edits that cannot be previewed.
+    pub(crate) acceptances: BTreeMap<String, String>,
     /// The plan digest and the decision of each of the pull request's PlanApprovals. They determine which earlier
     /// previewed plans are retained, so they are read only if such a plan could be dropped.
     pub(crate) decisions: Option<Vec<(String, ApprovalDecision)>>,
@@ -80,6 +82,8 @@ pub(crate) struct ForecastInputs<'a> {
     pub(crate) policies: Result<Policies, String>,
     /// By name.
     pub(crate) workspaces: BTreeMap<String, WorkspaceForecastInputs>,
+    /// The dependencies of each submitted manifest, by the number of the pull request and the name.
+    pub(crate) submitted: BTreeMap<(i64, String), Result<Upstream, String>>,
 }
 
 /// What the gate would read for one Workspace. Each error is the message of a failed read.
@@ -97,6 +101,7 @@ impl RepositoryObservation<'_> {
     pub(crate) fn of_request(&self, number: i64) -> &RequestFacts {
         static NOTHING: RequestFacts = RequestFacts {
             permissions: BTreeMap::new(),
+            acceptances: BTreeMap::new(),
             decisions: None,
             check_answers: BTreeMap::new(),
             changed_upstreams: BTreeSet::new(),

@@ -1,4 +1,4 @@
-//! The Workspaces that a merge may change, although the report on its pull request does not cover them.
+//! The links between Workspaces, through which a merge may change one that the report on its pull request does not cover.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,36 +46,6 @@ impl Links {
         };
         let readers = self.all.keys().filter(|reader| uses(&self.all, reader));
         readers.filter(|reader| is_unpreviewed(reader)).cloned().collect()
-    }
-}
-
-/// What the report on a pull request does not cover. It names no Workspace of another namespace.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Omissions {
-    /// The Workspaces that use the repository, but that this Repository does not preview.
-    pub(crate) unpreviewed: Vec<String>,
-    /// The Workspaces that follow the target branch, but are being deleted.
-    pub(crate) terminating: Vec<String>,
-    /// The direct and indirect dependents of Workspaces whose outputs may change, unless their previews use those outputs.
-    pub(crate) dependents: Vec<String>,
-    /// The other namespaces with which such outputs are shared.
-    pub(crate) namespaces: Vec<String>,
-    /// Whether some of the `dependents` were not previewed with planned outputs because the number of such previews is
-    /// limited.
-    pub(crate) exceeds_limit: bool,
-}
-
-impl Omissions {
-    pub(crate) fn is_empty(&self) -> bool {
-        *self == Self::default()
-    }
-
-    /// Whether these omissions alone are a reason to create a comment.
-    ///
-    /// A Workspace that is being deleted is no such reason. A deletion is usually brief, and must not leave a comment
-    /// on every open pull request. The commit status names that Workspace instead.
-    pub(crate) fn justify_comment(&self) -> bool {
-        !(self.unpreviewed.is_empty() && self.dependents.is_empty() && self.namespaces.is_empty())
     }
 }
 

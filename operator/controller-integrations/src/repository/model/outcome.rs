@@ -12,6 +12,7 @@ use ashlar_api::{
     WorkspacePreview, approval_progress, escape_line,
 };
 use ashlar_controller_model::previews::pull_request::difference;
+use ashlar_report::basis::Caveat;
 use ashlar_status::{ReasonClass, StatusView};
 
 use super::{
@@ -19,7 +20,7 @@ use super::{
     observation::{LastApply, MergeFacts},
     target::Targets,
 };
-use crate::preview::{basis::Caveat, chain::Chain};
+use crate::preview::chain::Chain;
 
 /// The message for every step of a run. One message covers all steps, because each new message would edit the comment.
 const RUNNING: &str = "Planning or applying.";

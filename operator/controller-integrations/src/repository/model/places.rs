@@ -4,10 +4,11 @@
 //! pull request that has a place is planned. An *entry* is the preview of one pull request for one Workspace.
 
 use ashlar_api::{PreviewPhase, WorkspacePreview};
+use ashlar_report::basis::Caveat;
 use ashlar_status::released_text;
 
 use super::{memory::Memory, request::TrackedRequest};
-use crate::preview::{basis::Caveat, entry};
+use crate::preview::entry;
 
 /// The message of an entry, and of the commit status, while a pull request has no place.
 pub(crate) const AT_LIMIT: &str =

@@ -12,11 +12,16 @@ use ashlar_api::{
 };
 use ashlar_clock::Instant;
 use ashlar_controller_model::reporting::time::status_time;
-use ashlar_controller_reconciler::{policy::Problem, workspace::proposal::Forecast};
+use ashlar_controller_reconciler::policy::Problem;
 use ashlar_githost::StatusTarget;
+use ashlar_report::{
+    comment::{self, CheckOutputs, Extracts, Report},
+    forecast::Forecast,
+    omissions::Omissions,
+};
 use jiff::Timestamp;
 
-use super::{failure::HostFailure, merged::is_followed, omissions::Omissions};
+use super::{failure::HostFailure, manifest_work::ManifestWork, merged::is_followed};
 use crate::preview::entry;
 
 /// Hosts limit the rate of writes, so progress is reported no more often than this.
@@ -29,6 +34,7 @@ pub(crate) struct TrackedRequest {
     pub(crate) status: PullRequestStatus,
     pub(crate) host: HostKnowledge,
     pub(crate) report: ReportProgress,
+    pub(crate) manifest_work: ManifestWork,
     /// What a merge would do in each Workspace, by name. The obstacles have been moved from each forecast to its entry
     /// in `status`.
     pub(crate) forecasts: BTreeMap<String, Forecast>,
@@ -77,6 +83,18 @@ pub(crate) struct ReportProgress {
     pub(crate) successful_head: Option<String>,
 }
 
+/// A comment without the diffs and the output of checks, which are read only when it is posted.
+pub(crate) struct CommentDraft {
+    /// The HTML comment by which the task recognizes its comment.
+    pub(crate) marker: String,
+    /// The pull request's page in the console.
+    pub(crate) link: Option<String>,
+    /// Whether the comment shows attributes, diffs, error messages and the output of checks.
+    pub(crate) is_detailed: bool,
+    /// The value of `commentHash` once it is posted.
+    pub(crate) hash: String,
+}
+
 impl TrackedRequest {
     /// The status of `object` must be one that the operator wrote.
     pub(crate) fn of_verified(object: PullRequest) -> Self {
@@ -91,6 +109,7 @@ impl TrackedRequest {
             object,
             status,
             host: HostKnowledge::default(),
+            manifest_work: ManifestWork::default(),
             forecasts: BTreeMap::new(),
             omissions: Omissions::default(),
             has_omissions: false,
@@ -107,6 +126,27 @@ impl TrackedRequest {
     pub(crate) fn link(&self, console: Option<&ConsoleUrl>) -> Option<String> {
         let namespace = self.object.metadata.namespace.as_deref().unwrap_or_default();
         Some(console?.pull_request(namespace, &self.object.spec.object_name()))
+    }
+
+    /// The comment. Without the `extracts` and `check_outputs`, it shows no diffs and no output of checks.
+    pub(crate) fn render(
+        &self,
+        draft: &CommentDraft,
+        extracts: &Extracts,
+        check_outputs: &CheckOutputs,
+    ) -> String {
+        comment::render(&Report {
+            marker: &draft.marker,
+            namespace: self.object.metadata.namespace.as_deref().unwrap_or_default(),
+            number: Some(self.number()),
+            status: &self.status,
+            is_detailed: draft.is_detailed,
+            extracts,
+            check_outputs,
+            forecasts: &self.forecasts,
+            omissions: &self.omissions,
+            link: draft.link.as_deref(),
+        })
     }
 
     /// The digests of the current plans.

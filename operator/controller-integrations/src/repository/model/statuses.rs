@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use ashlar_api::{ConsoleUrl, GitProvider, PreviewResult, PullRequestStatus, Repository};
 use ashlar_controller_model::previews::pull_request::{status_context, target_context};
 use ashlar_githost::{CommitStatus, StatusState, same_repository};
+use ashlar_report::{basis::ShortHash, omissions::Following};
 use kube::ResourceExt;
 use serde_json::json;
 
@@ -19,9 +20,8 @@ use super::{
     decision::{StatusUpdate, WantedStatus},
     memory::Memory,
     request::TrackedRequest,
-    target::{Following, Targets},
+    target::Targets,
 };
-use crate::preview::basis::ShortHash;
 
 const UNFOLLOWED: &str = "No Workspace with previews follows the target branch";
 const RETARGETED: &str =

@@ -5,12 +5,13 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_api::{InputKind, SourceStatus, Standing, Workspace, WorkspaceKey};
+use ashlar_api::{InputKind, SourceStatus, Standing, Workspace, WorkspaceKey, WorkspaceSpec};
 use ashlar_controller_model::previews::pull_request::commit_of;
+use ashlar_report::{basis::ShortHash, omissions::Following};
 use serde_json::json;
 
 use super::branch::{Branch, FluxFilter};
-use crate::preview::{basis::ShortHash, listing::WorkspaceBasis};
+use crate::{preview::listing::WorkspaceBasis, submission::preview::RequestRef};
 
 #[derive(Default)]
 pub(crate) struct Targets {
@@ -25,6 +26,8 @@ pub(crate) struct Targets {
     pub(crate) default_branch: Option<String>,
     /// Whether a Workspace follows the default branch, whatever its name is.
     pub(crate) uses_default_branch: bool,
+    /// The manifests that CI has submitted, by the number of their pull request.
+    pub(crate) renderings: BTreeMap<i64, Rendering>,
 }
 
 /// A Workspace that has previews enabled.
@@ -39,6 +42,8 @@ pub(crate) struct Target {
     pub(crate) is_stalled: bool,
     /// The branch's latest commit, if the Workspace is stalled and has not fetched that commit.
     pub(crate) unfetched: Option<String>,
+    /// Set for the target of a rendering, which need not have previews enabled.
+    pub(crate) submitted: Option<SubmittedManifest>,
 }
 
 /// Why this operator cannot plan a Workspace. The serialized names are part of a stored hash, so they must never
@@ -80,19 +85,50 @@ pub(crate) struct WorkspaceRelations {
     pub(crate) other_repository: Option<String>,
 }
 
-/// How a branch relates to those that the targets follow.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Following {
-    /// A target follows this branch, or no target has a known branch.
-    Target,
-    /// The targets follow only other branches.
-    Others,
+/// The manifests that CI has submitted for the head commit of one pull request.
+#[derive(Default)]
+pub(crate) struct Rendering {
+    /// By name, each Workspace whose manifest changes. Its `workspace` has the edits that can be planned.
+    pub(crate) targets: BTreeMap<String, Target>,
+    /// Whether a report names a Workspace that has no accepted request.
+    pub(crate) is_incomplete: bool,
+}
+
+/// The PlanRequest that reports a change of one Workspace's manifest.
+#[derive(Clone)]
+pub(crate) struct SubmittedManifest {
+    pub(crate) request: RequestRef,
+    pub(crate) change: ManifestChange,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, serde::Serialize)]
+pub(crate) enum ManifestChange {
+    Edited,
+    Added,
+    Removed,
+}
+
+impl Rendering {
+    /// The names and specs of the new Workspaces.
+    pub(crate) fn added(&self) -> Vec<(&str, &WorkspaceSpec)> {
+        let added = self
+            .targets
+            .iter()
+            .filter(|(_, target)| target.change() == Some(ManifestChange::Added));
+        added
+            .map(|(name, target)| (name.as_str(), &target.workspace.spec))
+            .collect()
+    }
 }
 
 impl Target {
     /// Whether a merge into `branch` can reach the Workspace. False for the default branch until its name is resolved.
     pub(crate) fn follows(&self, branch: &str) -> bool {
         self.branch != Branch::Default && self.branch.may_be(branch, None)
+    }
+
+    pub(crate) fn change(&self) -> Option<ManifestChange> {
+        self.submitted.as_ref().map(|submitted| submitted.change)
     }
 
     /// The commit that the Workspace has fetched.
@@ -120,6 +156,10 @@ impl Target {
         // reflect that commit, so the commit itself must be hashed.
         if self.unfetched.is_some() || self.unavailable.is_some() {
             files = json!([files, self.unfetched, self.unavailable]);
+        }
+
+        if let Some(submitted) = &self.submitted {
+            files = json!([files, submitted.request.uid, submitted.change]);
         }
 
         let plan = status.map(|status| {
@@ -157,6 +197,15 @@ impl Target {
 }
 
 impl Targets {
+    /// The target with which a pull request is previewed for this Workspace.
+    pub(crate) fn of(&self, number: i64, name: &str) -> Option<&Target> {
+        let submitted = self
+            .renderings
+            .get(&number)
+            .and_then(|rendering| rendering.targets.get(name));
+        submitted.or_else(|| self.by_name.get(name))
+    }
+
     /// Whether a pull request may have been merged since `before`, so that the host should be polled now.
     ///
     /// That is the case if a target has fetched another commit, and one of two conditions holds. Either the commit
@@ -236,6 +285,17 @@ impl Targets {
             .collect()
     }
 
+    /// Like [`Self::workspaces_on`], with the manifests that were submitted for this pull request.
+    pub(crate) fn proposed_workspaces(&self, number: i64, branch: &str) -> Vec<&Workspace> {
+        let submitted = self.renderings.get(&number).into_iter();
+        let submitted = submitted.flat_map(|rendering| rendering.targets.values());
+        let all = self.followers(branch).into_iter().chain(submitted);
+
+        let by_name =
+            BTreeMap::from_iter(all.map(|target| (&target.workspace.metadata.name, &*target.workspace)));
+        by_name.into_values().collect()
+    }
+
     /// Whether the Workspaces follow `branch`, or only other branches.
     ///
     /// A Workspace whose branch is unknown is ignored, because it would make every branch count as followed.
@@ -257,7 +317,7 @@ mod tests {
     use ashlar_api::{PreviewPhase, WorkspacePreview, WorkspaceSpec};
 
     use super::*;
-    use crate::preview::basis::{PreviewBasis, Selection};
+    use ashlar_report::basis::{PreviewBasis, Selection};
 
     #[test]
     fn an_unrelated_commit_causes_one_poll_for_each_branch() {
@@ -275,6 +335,7 @@ mod tests {
                 unavailable: None,
                 is_stalled: false,
                 unfetched: None,
+                submitted: None,
             }
         };
         let fetches = [
@@ -310,6 +371,7 @@ mod tests {
                 unavailable: None,
                 is_stalled: true,
                 unfetched: Some(commit.to_owned()),
+                submitted: None,
             };
             PreviewBasis {
                 selection: Selection {

@@ -155,6 +155,7 @@ impl TrackedRequest {
         if status.head_commit != report.head_commit {
             for entry in &mut status.workspaces {
                 entry.allowed_by = None;
+                entry.unpreviewed_edits = None;
             }
         }
         if transition.outdates_status {

@@ -10,10 +10,10 @@ use std::time::Duration;
 use ashlar_api::{ConsoleUrl, GitProvider, Repository};
 use ashlar_clock::Instant;
 use ashlar_githost::{Host, HostError, HostErrorKind, StatusTarget};
+use ashlar_report::basis::ShortHash;
 use serde_json::json;
 
 use crate::{
-    preview::basis::ShortHash,
     repository::{
         connection::Connection,
         model::{memory::Memory, request::TrackedRequest, statuses::SharedStatuses, target::Targets},

@@ -70,16 +70,27 @@ impl ForecastReader {
         memory: &Memory,
     ) -> Option<ForecastInputs<'a>> {
         let mut plans_by_workspace = BTreeMap::<&str, Vec<&PreviewPlan>>::new();
-        for entry in memory.open().flat_map(|request| &request.status.workspaces) {
-            if has_forecast(entry) {
-                plans_by_workspace
-                    .entry(&entry.name)
-                    .or_default()
-                    .extend(&entry.plan);
+        let mut submitted = BTreeMap::new();
+        let context = task.context();
+        for request in memory.open() {
+            for entry in request
+                .status
+                .workspaces
+                .iter()
+                .filter(|entry| has_forecast(entry))
+            {
+                if entry.submission.is_none() {
+                    plans_by_workspace
+                        .entry(&entry.name)
+                        .or_default()
+                        .extend(&entry.plan);
+                } else if let Some(target) = targets.of(request.number(), &entry.name) {
+                    let upstream = Upstream::read(context, &target.workspace).await;
+                    submitted.insert((request.number(), entry.name.clone()), upstream);
+                }
             }
         }
 
-        let context = task.context();
         let mut workspaces = BTreeMap::new();
         for (name, plans) in plans_by_workspace {
             let Some(target) = targets.by_name.get(name) else {
@@ -94,13 +105,14 @@ impl ForecastReader {
             workspaces.insert(name.to_owned(), inputs);
         }
 
-        if workspaces.is_empty() {
+        if workspaces.is_empty() && submitted.is_empty() {
             return None;
         }
         Some(ForecastInputs {
             admission: &context.options.admission,
             policies: context.read_policies(&task.namespace).await,
             workspaces,
+            submitted,
         })
     }
 

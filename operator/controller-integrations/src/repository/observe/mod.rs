@@ -1,14 +1,15 @@
 //! Reads everything that the decision of a Repository's task needs. The *host* is the Git host, and the *targets* are
 //! the Workspaces that the Repository previews.
 //!
-//! This step also makes four kinds of writes. It withdraws approvals, creates and deletes PullRequests to match the
-//! host's list, requests fetches, and advances checks.
+//! This step also writes. It withdraws approvals, creates and deletes PullRequests to match the
+//! host's list, deletes obsolete PlanRequests, requests fetches, and advances checks.
 //!
 //! | Module | Reads |
 //! |---|---|
 //! | `workspaces`, `origin` | The Workspaces, and the branches that they follow |
 //! | `poll`, `host_report` | The pull requests on the host |
 //! | `audit` | The comments and commit statuses that were posted, and the merge queue |
+//! | `renderings` | The manifests that CI has submitted |
 //! | `previews` | The permissions for forks, the PlanApprovals and the progress of checks |
 //! | `coverage` | The dependencies, also in other namespaces |
 //! | `forecasts` | What the gate would consider after a merge |
@@ -22,20 +23,23 @@ mod merges;
 mod origin;
 mod poll;
 mod previews;
+mod renderings;
 mod workspaces;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{Approval, Repository};
+use ashlar_api::Repository;
 use ashlar_clock::Instant;
-use ashlar_controller_reconciler::{
-    cluster::{requests::custom, watches::index::ObjectKey},
-    policy,
-};
+use ashlar_controller_reconciler::cluster::{requests::custom, watches::index::ObjectKey};
 use ashlar_policy::Rules;
 use kube::ResourceExt;
 
-use self::{audit::Auditor, forecasts::ForecastReader, workspaces::WorkspaceReader};
+use self::{
+    audit::Auditor,
+    forecasts::ForecastReader,
+    renderings::{RenderingReader, Surroundings},
+    workspaces::WorkspaceReader,
+};
 use super::{
     connection::Connection,
     model::{
@@ -47,7 +51,10 @@ use super::{
     },
     store,
 };
-use crate::{preview::evaluation::Evaluation, task::Task};
+use crate::{
+    preview::{checks_io, evaluation::Evaluation},
+    task::Task,
+};
 
 /// Performs the reads of each step of the task. Call its methods in the order in which they are defined.
 pub(super) struct Observer<'a> {
@@ -56,6 +63,7 @@ pub(super) struct Observer<'a> {
     pub(super) targets: Targets,
     auditor: Auditor,
     forecasts: ForecastReader,
+    renderings: RenderingReader,
 }
 
 impl<'a> Observer<'a> {
@@ -66,6 +74,7 @@ impl<'a> Observer<'a> {
             targets: Targets::default(),
             auditor: Auditor::default(),
             forecasts: ForecastReader::default(),
+            renderings: RenderingReader::default(),
         }
     }
 
@@ -79,6 +88,7 @@ impl<'a> Observer<'a> {
     ) -> kube::Result<()> {
         let task = self.task;
         self.forecasts.expire(&task.namespace, changed);
+        self.renderings.expire(changed);
 
         // A target's new revision is often the merge of a pull request. Poll the host first, so that a merged pull
         // request is not previewed again.
@@ -110,7 +120,7 @@ impl<'a> Observer<'a> {
         Ok(())
     }
 
-    /// Polls the host, if that is due.
+    /// Polls the host, if that is due, and reads the manifests that were submitted for the head commits.
     pub(super) async fn read_host(
         &mut self,
         repository: &Repository,
@@ -122,12 +132,19 @@ impl<'a> Observer<'a> {
             self.auditor
                 .audit(self.task, repository, connection, &self.targets, memory)
                 .await;
-
-            // The poll can reopen a pull request, whose checks must be repeated.
-            memory.adopt_checks(&self.targets);
         }
         self.targets
             .resolve_branches(connection.default_branch.as_deref(), &connection.branch_commits);
+
+        let surroundings = Surroundings {
+            task: self.task,
+            workspaces: &self.workspaces,
+            default_branch: connection.default_branch.as_deref(),
+        };
+        self.targets.renderings = self.renderings.read(&surroundings, memory).await?;
+        // The poll can reopen a pull request, whose checks must be repeated. The checks of a new Workspace need its
+        // rendering.
+        memory.adopt_checks(&self.targets);
         Ok(())
     }
 
@@ -157,7 +174,7 @@ impl<'a> Observer<'a> {
         let mut rules = None;
         let mut expected = Expectations::without_open_requests(repository, targets);
         if memory.open().next().is_some() {
-            rules = read_rules(task).await;
+            rules = checks_io::read_rules(task).await;
             let policies = rules.as_ref().map(Rules::fingerprint).unwrap_or_default();
             expected = Expectations::new(repository, targets, &policies);
         }
@@ -182,10 +199,4 @@ impl<'a> Observer<'a> {
         observed.instant = Instant::now();
         Ok(observed)
     }
-}
-
-/// The rules of the PlanPolicies, or `None` if they are unreadable or invalid.
-async fn read_rules(task: &Task) -> Option<Rules> {
-    let policies = task.context().read_policies(&task.namespace).await.ok()?;
-    policy::rules(&policies, &Approval::default()).ok()
 }

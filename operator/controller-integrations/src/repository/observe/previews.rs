@@ -3,26 +3,26 @@
 //! A PullRequest's status has one *entry* for each Workspace, which holds its preview. An outdated entry is *reset*, so
 //! that the Workspace is previewed again.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ashlar_api::{ApprovalDecision, Operation, OperationPhase, OperationType};
-use ashlar_controller_model::{
-    gate::check::{CheckProgress, CheckRule},
-    kubernetes::workspace_ref::WorkspaceRef,
-};
-use ashlar_controller_reconciler::{
-    cluster::decisions::operations::{ACCEPTED_BY, ORIGINAL_UID},
-    policy::checks::disabled,
-};
+use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
+use ashlar_controller_model::reporting::message::api_error;
+use ashlar_controller_reconciler::cluster::decisions::operations::{ACCEPTED_BY, ORIGINAL_UID};
 use ashlar_policy::Rules;
-use kube::ResourceExt;
+use ashlar_report::finding::awaits_acceptance;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use kube::{Resource, ResourceExt};
 
 use crate::{
-    preview::{checks::CheckRules, entry, tracker::PreviewTracker},
+    preview::{checks_io, entry},
     repository::{
         model::{
-            expectations::Expectations, memory::Memory, observation::RepositoryObservation,
-            request::TrackedRequest, target::Targets,
+            expectations::Expectations,
+            memory::Memory,
+            observation::{RepositoryObservation, RequestFacts},
+            request::TrackedRequest,
+            target::{ManifestChange, Target, Targets},
         },
         store,
     },
@@ -36,7 +36,7 @@ pub(super) async fn read(
     observed: &mut RepositoryObservation<'_>,
 ) -> kube::Result<()> {
     if let Some(rules) = rules {
-        observed.check_rules = Some(check_rules(task, rules).await);
+        observed.check_rules = Some(checks_io::check_rules(task, rules).await);
     }
 
     let expected = &observed.expected;
@@ -44,53 +44,18 @@ pub(super) async fn read(
         let facts = observed.requests.entry(request.number()).or_default();
 
         if expected.may_reset(request, observed.is_host_available) {
-            facts.permissions = permissions(task, request, expected.targets).await;
+            read_consent(task, request, expected.targets, facts).await;
             facts.decisions = decisions(task, request, expected).await?;
         }
         if let Some(rules) = &observed.check_rules
             && let Some(tracker) = memory.trackers.get(&request.number())
+            && request.has_checks()
         {
-            facts.check_answers = advance_checks(task, request, tracker, expected, rules).await;
+            let due = tracker.due_checks(&expected.listing(request), &request.status.workspaces, rules);
+            facts.check_answers = checks_io::advance(task, due).await;
         }
     }
     Ok(())
-}
-
-async fn check_rules(task: &Task, rules: &Rules) -> CheckRules {
-    let to_check_rule = |(name, rule): (String, &_)| CheckRule {
-        name,
-        rule: Clone::clone(rule),
-    };
-    let rules: Vec<CheckRule> = rules.checks().map(to_check_rule).collect();
-
-    let version = match &task.context().options.checker {
-        Some(checker) if !rules.is_empty() => checker.version(&rules).await,
-        _ => String::new(),
-    };
-    CheckRules { rules, version }
-}
-
-/// Starts or collects the checks that are due. It never waits for a container.
-async fn advance_checks(
-    task: &Task,
-    request: &TrackedRequest,
-    tracker: &PreviewTracker,
-    expected: &Expectations<'_>,
-    rules: &CheckRules,
-) -> BTreeMap<String, CheckProgress> {
-    let mut answers = BTreeMap::new();
-    if !request.has_checks() {
-        return answers;
-    }
-
-    for due in tracker.due_checks(&expected.listing(request), &request.status.workspaces, rules) {
-        let progress = match &task.context().options.checker {
-            Some(checker) => checker.advance(&due).await,
-            None => disabled(&due),
-        };
-        answers.insert(due.scope.workspace.name, progress);
-    }
-    answers
 }
 
 /// The digest and the decision of each PlanApproval of the pull request.
@@ -126,49 +91,81 @@ async fn decisions(
     ))
 }
 
-/// Maps each Workspace's name to the user who allowed it to preview a fork's head commit. A Workspace is omitted if its
-/// entry already records such a user.
-async fn permissions(task: &Task, request: &TrackedRequest, targets: &Targets) -> BTreeMap<String, String> {
-    let mut permissions = BTreeMap::new();
-    if !request.status.fork {
-        return permissions;
-    }
+/// Finds the users who allowed a preview of a fork's head commit, or accepted the edits that cannot be previewed. An entry is
+/// skipped if it needs no such user, or already records one.
+async fn read_consent(task: &Task, request: &TrackedRequest, targets: &Targets, facts: &mut RequestFacts) {
+    let rendering = targets.renderings.get(&request.number());
+    let followers = targets.followers(&request.status.target_branch).into_iter();
+    let candidates = followers.chain(rendering.iter().flat_map(|rendering| rendering.targets.values()));
 
-    for workspace in targets.workspaces_on(&request.status.target_branch) {
-        let workspace = WorkspaceRef::of(workspace);
-        let entry = entry::find(&request.status.workspaces, &workspace.name);
-        if entry.is_some_and(|entry| entry.allowed_by.is_some()) {
-            continue;
-        }
+    for target in candidates {
+        let name = target.workspace.name_any();
+        let entry = entry::find(&request.status.workspaces, &name);
 
-        let context = task.context();
-        let operations = context.operations.list(&context.cached_client, &workspace).await;
-        let mut operations = operations.into_iter().flatten();
-        if let Some(operation) = operations.find(|operation| allows(operation, request, &workspace)) {
-            permissions.insert(workspace.name, operation.spec.requester);
+        if request.status.fork
+            && entry.is_none_or(|entry| entry.allowed_by.is_none())
+            && let Some(user) = requester(task, request, target, None).await
+        {
+            facts.permissions.insert(name.clone(), user);
+        }
+        if let Some(edits) = entry
+            .filter(|entry| awaits_acceptance(entry))
+            .and_then(|entry| entry.unpreviewed_edits.as_ref())
+            && let Some(user) = requester(task, request, target, Some(&edits.listed_at)).await
+        {
+            facts.acceptances.insert(name, user);
         }
     }
-    permissions
 }
 
-/// Whether the Operation allows a preview of the pull request's head commit in this Workspace.
-///
-/// The Operation must have succeeded, because the Workspace's reconciler completes an Operation only after verifying
-/// its requester. The annotations rule out a copy that was restored from a backup, and an Operation that an earlier
-/// Workspace with the same name accepted.
-fn allows(operation: &Operation, request: &TrackedRequest, workspace: &WorkspaceRef) -> bool {
+/// The verified requester of a `Preview` Operation for the head commit, which was created after `since`.
+async fn requester(
+    task: &Task,
+    request: &TrackedRequest,
+    target: &Target,
+    since: Option<&Time>,
+) -> Option<String> {
+    let context = task.context();
+    let workspace = WorkspaceRef::of(&target.workspace);
+    let operations = context.operations.list(&context.cached_client, &workspace).await;
+
+    for operation in operations.ok()?.into_iter().filter(|operation| {
+        is_for_head(operation, request) && operation.metadata.creation_timestamp.as_ref() > since
+    }) {
+        let is_valid = if target.change() == Some(ManifestChange::Added) {
+            let owner = request.object.owner_ref(&());
+            let verified = context
+                .operations
+                .verify_without_workspace(&context.client, &operation, owner);
+            verified.await.unwrap_or_else(|error| {
+                tracing::warn!(error = api_error(&error), "failed to verify an Operation");
+                false
+            })
+        } else {
+            is_accepted(&operation, &workspace)
+        };
+        if is_valid {
+            return Some(operation.spec.requester);
+        }
+    }
+    None
+}
+
+/// Whether the Operation is about a preview of the pull request's head commit.
+fn is_for_head(operation: &Operation, request: &TrackedRequest) -> bool {
     let spec = &operation.spec;
-    let is_for_head = spec.ty == OperationType::Preview
+    spec.ty == OperationType::Preview
         && spec.pull_request == request.object.metadata.name
-        && spec.commit.as_ref() == Some(&request.status.head_commit);
+        && spec.commit.as_ref() == Some(&request.status.head_commit)
+}
 
+/// The Operation must have succeeded, because the Workspace's reconciler completes an Operation only after verifying
+/// its requester. The annotations rule out a copy that was restored from a backup, and an earlier Workspace.
+fn is_accepted(operation: &Operation, workspace: &WorkspaceRef) -> bool {
     let annotations = operation.annotations();
-    let is_verified = annotations.get(ORIGINAL_UID) == operation.metadata.uid.as_ref()
-        && annotations.get(ACCEPTED_BY) == Some(&workspace.uid);
-    let has_succeeded = operation
-        .status
-        .as_ref()
-        .is_some_and(|status| status.phase == OperationPhase::Succeeded);
+    let phase = operation.status.as_ref().map(|status| status.phase);
 
-    is_for_head && is_verified && has_succeeded
+    annotations.get(ORIGINAL_UID) == operation.metadata.uid.as_ref()
+        && annotations.get(ACCEPTED_BY) == Some(&workspace.uid)
+        && phase == Some(OperationPhase::Succeeded)
 }

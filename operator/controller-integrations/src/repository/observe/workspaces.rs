@@ -7,6 +7,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use ashlar_api::{Repository, Source, Workspace, WorkspaceKey};
 use ashlar_controller_reconciler::cluster::{
     dependencies::dependents::{input_objects, output_objects},
+    requests::{custom, outline},
     watches::index::ObjectKey,
 };
 use ashlar_githost::same_repository;
@@ -72,6 +73,7 @@ impl WorkspaceReader {
                     flux: location.flux,
                     unavailable: summary.unavailable,
                     unfetched: None,
+                    submitted: None,
                 };
                 targets.by_name.insert(name.clone(), target);
             } else if let Some(branch) = summary
@@ -88,6 +90,21 @@ impl WorkspaceReader {
             }
         }
         Ok(targets)
+    }
+
+    pub(super) fn url(&self) -> &str {
+        &self.url
+    }
+
+    pub(super) fn unavailable(&self, name: &str) -> Option<Unavailable> {
+        self.view.by_name.get(name)?.unavailable
+    }
+
+    /// Reads any Workspace of the namespace. One that cannot be decoded has only the fields that can be.
+    pub(super) async fn get(&self, task: &Task, name: &str) -> kube::Result<Option<Workspace>> {
+        let text =
+            custom::get_text::<Workspace>(&task.context().cached_client, &task.namespace, name).await?;
+        Ok(text.and_then(|text| Some(outline::salvage(&text).ok()?.0)))
     }
 }
 

@@ -85,6 +85,7 @@ pub enum Cause {
     PolicyChanged,
     Operation,
     PullRequest,
+    PlanRequest,
 }
 
 impl Cause {
@@ -102,6 +103,7 @@ impl Cause {
             Self::PolicyChanged => "PolicyChanged",
             Self::Operation => "Operation",
             Self::PullRequest => "PullRequest",
+            Self::PlanRequest => "PlanRequest",
         }
     }
 }

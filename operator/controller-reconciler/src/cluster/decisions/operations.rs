@@ -1,8 +1,10 @@
 //! Reads and updates the Operations of a Workspace.
 
-use ashlar_api::{Operation, OperationSpec, OperationStatus};
+use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationStatus};
 use ashlar_controller_model::kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::reporting::time::status_time;
 use jiff::Timestamp;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{
     Api, Client, Resource, ResourceExt,
     api::{DeleteParams, ObjectMeta, Patch},
@@ -35,7 +37,7 @@ pub struct StoredOperation {
 /// Decodes the status. One that cannot be decoded comes from a newer version, and is treated as final.
 fn status<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<OperationStatus>, D::Error> {
     let unknown = || OperationStatus {
-        phase: ashlar_api::OperationPhase::Skipped,
+        phase: OperationPhase::Skipped,
         ..OperationStatus::default()
     };
     let value = serde_json::Value::deserialize(deserializer)?;
@@ -72,6 +74,43 @@ impl Operations {
         stored.retain(|operation| operation.spec.workspace == workspace.name);
         stored.sort_by_key(|operation| operation.creation_timestamp().map(|time| time.0));
         Ok(stored.into_iter().map(Operation::from).collect())
+    }
+
+    /// Completes a `Preview` Operation for a Workspace that does not exist, and returns whether it has succeeded. The
+    /// Operation is deleted with `owner`.
+    pub async fn verify_without_workspace(
+        &self,
+        client: &Client,
+        operation: &Operation,
+        owner: Option<OwnerReference>,
+    ) -> kube::Result<bool> {
+        let original_uid = operation.annotations().get(ORIGINAL_UID);
+        if original_uid.is_some() && original_uid != operation.metadata.uid.as_ref() {
+            return Ok(false);
+        }
+        if let Some(status) = &operation.status {
+            return Ok(original_uid.is_some() && status.phase == OperationPhase::Succeeded);
+        }
+
+        let (phase, message) = match self.auth_error(client, operation).await? {
+            Some(message) => (OperationPhase::Failed, message),
+            None => (
+                OperationPhase::Succeeded,
+                "The commit is allowed for the new Workspace.".to_owned(),
+            ),
+        };
+        let status = OperationStatus {
+            phase,
+            message,
+            finished_at: Some(status_time(ashlar_clock::now())),
+            ..OperationStatus::default()
+        };
+
+        let metadata =
+            json!({"annotations": {ORIGINAL_UID: operation.uid()}, "ownerReferences": Vec::from_iter(owner)});
+        let owned = update_metadata(client, operation, metadata).await?;
+        set_status(client, &owned, &status).await?;
+        Ok(phase == OperationPhase::Succeeded)
     }
 
     /// Returns an error message unless the API server is known to have verified the requester and their permission.
@@ -113,7 +152,15 @@ pub(crate) async fn annotate(
     key: &str,
     value: &str,
 ) -> kube::Result<Operation> {
-    let metadata = json!({"resourceVersion": operation.resource_version(), "annotations": {key: value}});
+    update_metadata(client, operation, json!({"annotations": {key: value}})).await
+}
+
+async fn update_metadata(
+    client: &Client,
+    operation: &Operation,
+    mut metadata: serde_json::Value,
+) -> kube::Result<Operation> {
+    metadata["resourceVersion"] = json!(operation.resource_version());
     let api = api(client, &operation.namespace().unwrap_or_default());
     let patch = Patch::Merge(json!({"metadata": metadata}));
     let updated = api.patch(&operation.name_any(), &patch_params(), &patch).await?;

@@ -26,7 +26,7 @@ use crate::{
 /// What the gate would judge if a pull request were merged now.
 pub(crate) struct AssumedMerge<'a> {
     pub(crate) workspace: &'a Workspace,
-    pub(crate) pull_request: i64,
+    pub(crate) pull_request: Option<i64>,
     /// `None` if an earlier release skipped the preview.
     pub(crate) plan: Option<PendingPlan<'a>>,
     /// The rules that match the plan. They must be complete, and come from the current rules.
@@ -79,7 +79,7 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
 
     Observation {
         key: dependencies::key_of(workspace),
-        pull_request: Some(pull_request),
+        pull_request,
         now,
         generation: workspace.metadata.generation.unwrap_or_default(),
         mode: spec.mode,

@@ -7,13 +7,13 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{
     DISMISSED_WARNINGS, ModulePin, PlanKind, Standing, WorkspaceKey, WorkspaceSpec, WorkspaceStatus,
+    truncate_to,
 };
 use ashlar_controller_model::{
     changes::change_set::{self, OUTPUT},
     kubernetes::quantity::tiny_sizes,
     reporting::{
         bookkeeping::{Bookkeeping, LastingWarning, MissingOutput},
-        message::truncate_to,
         warnings::{MAX_WARNINGS, bounded},
     },
     settings::inputs::InputError,

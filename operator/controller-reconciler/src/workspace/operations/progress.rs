@@ -2,12 +2,9 @@
 
 use ashlar_api::{
     OperationPhase::{AwaitingApproval, Failed, Pending, Running},
-    PlanKind, Reason, RuleEffect, shell_word,
+    PlanKind, Reason, RuleEffect, shell_word, truncate_to,
 };
-use ashlar_controller_model::{
-    reporting::message::{MAX_MESSAGE_BYTES, truncate_to},
-    run::request::RunKind,
-};
+use ashlar_controller_model::{reporting::message::MAX_MESSAGE_BYTES, run::request::RunKind};
 
 use super::queue::Transition;
 use crate::workspace::{

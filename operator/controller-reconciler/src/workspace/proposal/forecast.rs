@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{
-    ApprovalMethod, ChangeSet, CheckResult, DriftStatus, Obstacle, PlanKind, PullRequest, PullRequestSpec,
+    ApprovalMethod, ChangeSet, CheckResult, DriftStatus, PlanKind, PullRequest, PullRequestSpec,
     PullRequestState, RunReviews, Workspace, WorkspacePreview,
 };
 use ashlar_controller_model::{
@@ -12,6 +12,7 @@ use ashlar_controller_model::{
     run::request::plan_kind,
 };
 use ashlar_policy::Review;
+use ashlar_report::forecast::Forecast;
 use ashlar_status::StatusView;
 use jiff::Timestamp;
 
@@ -30,27 +31,10 @@ use crate::{
     },
 };
 
-/// What a merge would do in one Workspace.
-#[derive(Debug, Default)]
-pub struct Forecast {
-    pub obstacles: Vec<Obstacle>,
-    /// The changes of the preview that a hold covers.
-    pub held: ChangeSet,
-    /// The changes of the preview that the Workspace's own pending plan also has.
-    pub pending: ChangeSet,
-    /// Whether reviews on the Git host could take the place of the missing approval.
-    pub accepts_reviews: bool,
-}
-
-impl Forecast {
-    /// Describes [`Self::accepts_reviews`] to a user.
-    pub const REVIEWS: &str =
-        "Reviews on the Git host can also approve the plan. They are counted after the merge.";
-}
-
 /// The preview of one pull request for one Workspace.
 pub struct ForecastSubject<'a> {
-    pub request: &'a PullRequestSpec,
+    /// `None` for a PlanRequest that reports to no pull request.
+    pub request: Option<&'a PullRequestSpec>,
     /// The Workspace's entry in the pull request's status. The results of its rules and checks must be complete, and
     /// come from the current rules.
     pub entry: &'a WorkspacePreview,
@@ -95,8 +79,9 @@ impl ForecastFacts<'_> {
     pub fn forecast(&self, preview: ForecastSubject<'_>) -> Forecast {
         let mut observed = self.observe(&preview);
 
-        let accepts_reviews =
-            observed.approval.pull_request_reviews.is_some() && accepts_reviews(observed.clone());
+        let accepts_reviews = preview.entry.submission.is_none()
+            && observed.approval.pull_request_reviews.is_some()
+            && accepts_reviews(observed.clone());
         if accepts_reviews {
             observed.findings.host.explanation = vec![Forecast::REVIEWS.to_owned()];
         }
@@ -106,8 +91,16 @@ impl ForecastFacts<'_> {
             change_set::extend(&mut held, changes);
         }
 
+        let mut obstacles = assess(&observed).to_status(&observed, None);
+        // The commands are about a plan that can be approved.
+        if preview.entry.submission.is_some() {
+            obstacles
+                .iter_mut()
+                .for_each(|obstacle| obstacle.commands.clear());
+        }
+
         Forecast {
-            obstacles: assess(&observed).to_status(&observed, None),
+            obstacles,
             held,
             pending: self.already_pending(preview.entry).unwrap_or_default(),
             accepts_reviews,
@@ -125,7 +118,7 @@ impl ForecastFacts<'_> {
         });
         let mut observed = of_preview::observe(AssumedMerge {
             workspace: self.workspace,
-            pull_request: preview.request.number,
+            pull_request: preview.request.map(|request| request.number),
             plan,
             rule_results: &entry.rules,
             check_results: &without_attribute_names(&entry.checks),
@@ -158,7 +151,7 @@ impl ForecastFacts<'_> {
 
     /// The approvals and rejections that would count if `request` were merged. They do not include reviews on the Git
     /// host, which are read only after a merge.
-    fn decisions(&self, request: &PullRequestSpec, workspace: &str) -> Decisions {
+    fn decisions(&self, request: Option<&PullRequestSpec>, workspace: &str) -> Decisions {
         let mut reviews = self.reviews.clone();
         let mut merged = MergedRequests::default();
 
@@ -170,7 +163,7 @@ impl ForecastFacts<'_> {
             // The approvals of this pull request count as if it were merged.
             let is_merged = |object: &&PullRequest| {
                 let state = object.status.as_ref().map(|status| status.state);
-                object.spec == *request || state == Some(PullRequestState::Merged)
+                Some(&object.spec) == request || state == Some(PullRequestState::Merged)
             };
             let assumed = MergedRequests {
                 workspace: workspace.to_owned(),

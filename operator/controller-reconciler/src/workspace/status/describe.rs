@@ -1,12 +1,9 @@
 //! Derives the conditions, the obstacles and the approval state from a decision. Describing the same decision again
 //! leaves the status unchanged.
 
-use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus};
+use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus, truncate_to};
 use ashlar_controller_model::{
-    reporting::{
-        bookkeeping::Bookkeeping,
-        message::{MAX_MESSAGE_BYTES, truncate_to},
-    },
+    reporting::{bookkeeping::Bookkeeping, message::MAX_MESSAGE_BYTES},
     run::{
         request::{Cause, RunKind},
         result::is_permanent,

@@ -1,7 +1,7 @@
 //! Describes the drift in the status.
 
-use ashlar_api::{DriftStatus, DriftedResource, Standing, WorkspaceStatus};
-use ashlar_controller_model::{reporting::message::truncate_to, states::state::api_int};
+use ashlar_api::{DriftStatus, DriftedResource, Standing, WorkspaceStatus, truncate_to};
+use ashlar_controller_model::states::state::api_int;
 
 /// Together, these leave room for the sentence that follows the lists.
 const MAX_LIST_BYTES: usize = 550;

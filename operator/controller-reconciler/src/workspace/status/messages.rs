@@ -1,7 +1,7 @@
 //! Condition messages that describe a plan.
 
-use ashlar_api::{DeferredStatus, PlanKind, PlanReview, WorkspaceStatus};
-use ashlar_controller_model::reporting::message::{MAX_MESSAGE_BYTES, truncate_to};
+use ashlar_api::{DeferredStatus, PlanKind, PlanReview, WorkspaceStatus, truncate_to};
+use ashlar_controller_model::reporting::message::MAX_MESSAGE_BYTES;
 
 use crate::workspace::{observation::Observation, obstacles::approvals::Approvals};
 

@@ -15,8 +15,7 @@
 //! `managedFields` does not show who removed a field. A removal of `spec.suspend` is therefore attributed to a sync if there is a
 //! trace that the marker lacks. A user who resumes leaves the marker in place, whereas a replacement of the object removes it.
 
-use ashlar_api::{SUSPENSION, Workspace, escape_prose};
-use ashlar_controller_model::reporting::message::truncate_to;
+use ashlar_api::{SUSPENSION, Workspace, escape_prose, truncate_to};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
 use kube::{ResourceExt, api::ObjectMeta};

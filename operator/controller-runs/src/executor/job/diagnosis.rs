@@ -1,7 +1,6 @@
 //! Explains why a Job has no Pod, or why its Pod does not run. It serves the Jobs of both runs and checks. Pure.
 
-use ashlar_api::escape_line;
-use ashlar_controller_model::reporting::message::truncate_to;
+use ashlar_api::{escape_line, truncate_to};
 use jiff::SignedDuration;
 use k8s_openapi::api::{
     core::v1::{ContainerState, PodStatus},

@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{Execution, Reason, WORKSPACE_LABEL};
+use ashlar_api::{Execution, PULL_REQUEST_LABEL, Reason, WORKSPACE_LABEL};
 use ashlar_controller_model::{
     kubernetes::{
         field_manager::{patch_params, post_params},
@@ -163,7 +163,7 @@ impl JobExecutor {
         let info = job::encode(run);
         let mac = ByteString((self.sign)(&info.0).into_bytes());
         let owner = match &run.preview {
-            Some(preview) => (preview.kind.label(), &*preview.uid),
+            Some(preview) => (PULL_REQUEST_LABEL, &*preview.uid),
             None => (WORKSPACE_LABEL, &*run.workspace.uid),
         };
         let labels = [("app.kubernetes.io/managed-by", "ashlar"), owner];

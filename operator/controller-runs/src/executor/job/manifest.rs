@@ -24,6 +24,8 @@ use super::resources;
 
 pub(super) const CONTAINER: &str = "ashlar";
 const TOKEN_DIRECTORY: &str = "/var/run/secrets/ashlar.dev";
+/// How long the finished Job of a PlanRequest remains, so that the operator can read why it failed.
+const FINISHED_JOB_SECONDS: i64 = 60;
 
 /// What the operator passes on to every Job.
 pub struct JobSettings {
@@ -118,10 +120,19 @@ pub(super) fn job(
     }
     mount_files(pod, settings, secret);
 
+    // Only the operator repeats a run, after it has evaluated the gate again.
+    let mut spec = json!({"backoffLimit": 0, "template": template});
+    let preview = request.info.preview.as_ref();
+    if let Some(expiry) = preview.and_then(|preview| preview.submission_expires_at) {
+        // Kubernetes then stops and deletes the Job before its PlanRequest expires, even if the operator is gone.
+        let remaining = expiry.duration_since(request.info.id.requested_at).as_secs();
+        spec["activeDeadlineSeconds"] = json!((remaining - 2 * FINISHED_JOB_SECONDS).max(1));
+        spec["ttlSecondsAfterFinished"] = json!(FINISHED_JOB_SECONDS);
+    }
+
     serde_json::from_value(json!({
         "metadata": {"name": name, "labels": labels, "ownerReferences": [secret]},
-        // Only the operator repeats a run, after it has evaluated the gate again.
-        "spec": {"backoffLimit": 0, "template": template},
+        "spec": spec,
     }))
 }
 

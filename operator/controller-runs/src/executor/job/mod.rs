@@ -106,6 +106,12 @@ impl JobExecutor {
         }
     }
 
+    /// The cached resource version of the run's Secret, which changes with each report of its Job.
+    pub(super) async fn secret_version(&self, run: &RunInfo) -> kube::Result<Option<String>> {
+        let secret = read_secret(&self.cached_client, &run.workspace.namespace, &run.lane()).await?;
+        Ok(secret.and_then(|secret| secret.metadata.resource_version))
+    }
+
     /// Deletes the Jobs of all previews in a namespace, to free their quota for a run whose Pod was rejected. The
     /// previews are repeated later.
     async fn remove_previews(&self, namespace: &str) -> kube::Result<()> {

@@ -1,24 +1,27 @@
 //! Loads a Workspace's files from a tree other than its fetched revision.
 //!
 //! The preview of a pull request uses this for the merged files. It gets the same files and digest as a fetch after the
-//! merge would.
+//! merge would. A PlanRequest uses it for an upload, or for the source that its manifest selects.
 
 use std::time::Duration;
 
 use ashlar_controller_model::{
     kubernetes::workspace_ref::WorkspaceRef,
-    sources::source::{FetchRequest, LoadedFiles},
+    sources::{
+        path::prefix,
+        source::{FetchRequest, LoadedFiles, SourceLocation},
+    },
 };
-use ashlar_runner::with_evaluation_limits;
+use ashlar_runner::SourceView;
 use ashlar_sources::Content;
 use ashlar_store::kube::WorkspaceKeys;
-use tokio::time::Instant;
 
 use super::{
-    download::RootPackage,
+    Loader,
+    download::{RootPackage, download, latest_revision},
     error::FetchError,
     known::Purpose,
-    load::{Scope, load_blocking},
+    load::Scope,
     shared::SharedFetcher,
 };
 
@@ -43,21 +46,16 @@ pub async fn load(
     (workspace, keys): (&WorkspaceRef, &WorkspaceKeys),
     timeout: Duration,
 ) -> Result<LoadedFiles, FetchError> {
-    let work = {
-        let fetcher = fetcher.clone();
-        let request = request.clone();
-        let keys = keys.clone();
-        let package = RootPackage::Cached(content.clone());
-        let name = workspace.terraform_workspace.clone();
-        let deadline = Instant::now() + timeout;
-        move || {
-            let load = || load_blocking(&package, &request, &name, Scope::Readable, fetcher, deadline);
-            let loaded = with_evaluation_limits(load)?;
-            let summary = loaded.summary(|bytes| keys.keyed_hash(bytes));
-            Ok::<_, FetchError>((summary, loaded))
-        }
+    let loader = Loader {
+        fetcher,
+        workspace,
+        keys,
+        timeout,
     };
-    let (summary, loaded) = tokio::task::spawn_blocking(work).await??;
+    let loaded = loader
+        .load(RootPackage::Cached(content.clone()), request, Scope::Readable)
+        .await?;
+    let summary = loaded.summary(|bytes| keys.keyed_hash(bytes));
 
     let owner = (workspace, Purpose::Preview);
     fetcher
@@ -69,4 +67,39 @@ pub async fn load(
         has_errors: loaded.has_errors,
         bundle: loaded.bundle,
     })
+}
+
+/// Fetches the latest revision of the request's own source, and selects its files. Also returns that revision.
+pub async fn load_latest(
+    loader: &Loader<'_>,
+    request: &FetchRequest,
+) -> Result<(LoadedFiles, String), FetchError> {
+    let location = match latest_revision(loader.fetcher, request).await? {
+        Some(revision) => request.location.at(&revision),
+        None => request.location.clone(),
+    };
+    let download = download(loader.fetcher, request, &location).await?;
+    let loaded = loader.load(download.package, request, Scope::Readable).await?;
+
+    let mut files = LoadedFiles {
+        config_digest: loaded.config_digest(|bytes| loader.keys.keyed_hash(bytes)),
+        has_errors: loaded.has_errors,
+        bundle: loaded.bundle,
+    };
+    // An upload has only some parts of its directory tree, so a run must not conclude that other files do not exist.
+    if let SourceLocation::Inline(upload) = &location
+        && !upload.directories.is_empty()
+    {
+        let mut view = SourceView::default();
+        view.add_path(&format!("{}.terraform", prefix(&upload.root)));
+        for path in &upload.directories {
+            view.add_path(path);
+        }
+        files.bundle.directories = view.encode();
+        files
+            .bundle
+            .executables
+            .extend(upload.executables.iter().cloned());
+    }
+    Ok((files, download.revision))
 }

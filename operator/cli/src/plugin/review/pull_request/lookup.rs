@@ -8,7 +8,7 @@ use std::{
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
     ForkPolicy, PlanApproval, PlanApprovalSpec, PullRequest, PullRequestSettings, PullRequestSpec,
-    Repository, Workspace, escape_message, parse_duration,
+    Repository, Workspace, WorkspaceSpec, escape_message, parse_duration,
 };
 use kube::{Api, Client, ResourceExt, api::ListParams};
 
@@ -33,8 +33,14 @@ pub(in crate::plugin) async fn find(
     timeout: Duration,
     printer: &Printer,
 ) -> anyhow::Result<(Previews, Vec<Workspace>)> {
-    let mut workspaces = read_workspaces(client, names).await?;
-    let repository = common_repository(&workspaces)?;
+    // A pull request can add a Workspace, or change the manifest of one that has no previews.
+    let submitted = read(client, None, number).await.ok().flatten();
+    let submitted = submitted
+        .filter(|previews| !names.is_empty() && names.iter().all(|name| previews.is_submitted(name)));
+    let repository = match submitted {
+        Some(previews) => Some(previews.object.spec.repository),
+        None => common_repository(&read_workspaces(client, names, None).await?)?,
+    };
 
     let Some(mut previews) =
         wait_for_previews(client, repository.as_deref(), names, number, timeout, printer).await?
@@ -47,9 +53,12 @@ pub(in crate::plugin) async fn find(
         );
     };
 
-    if names.is_empty() {
-        workspaces = read_workspaces(client, &previews.affected()?).await?;
-    }
+    let selected = if names.is_empty() {
+        previews.affected()?
+    } else {
+        names.to_vec()
+    };
+    let workspaces = read_workspaces(client, &selected, Some(&previews)).await?;
     previews.decisions = read_decisions(client, &previews.object).await;
     Ok((previews, workspaces))
 }
@@ -132,7 +141,7 @@ async fn wait_until_tracked(
 
 /// A timeout that covers the next poll of each Repository that polls. If the Repositories are unreadable, it assumes the
 /// default interval.
-fn tracking_timeout(repositories: Option<&[Repository]>) -> Duration {
+pub(in crate::plugin) fn tracking_timeout(repositories: Option<&[Repository]>) -> Duration {
     let interval = match repositories {
         Some(repositories) => repositories
             .iter()
@@ -144,11 +153,21 @@ fn tracking_timeout(repositories: Option<&[Repository]>) -> Duration {
     interval.unwrap_or_default().min(MAX_POLL_WAIT) + MISSING_TIMEOUT
 }
 
-async fn read_workspaces(client: &Client, names: &[String]) -> anyhow::Result<Vec<Workspace>> {
+/// A Workspace whose manifest was submitted need not exist. It then has only its name.
+async fn read_workspaces(
+    client: &Client,
+    names: &[String],
+    previews: Option<&Previews>,
+) -> anyhow::Result<Vec<Workspace>> {
     let mut workspaces = Vec::new();
     let distinct: BTreeSet<_> = names.iter().collect();
     for name in distinct {
-        workspaces.push(cluster::workspace(client, name).await?);
+        workspaces.push(match cluster::workspace(client, name).await {
+            Err(_) if previews.is_some_and(|previews| previews.is_submitted(name)) => {
+                Workspace::new(name, WorkspaceSpec::default())
+            }
+            found => found?,
+        });
     }
     Ok(workspaces)
 }
@@ -212,7 +231,10 @@ pub(super) async fn read(
 }
 
 /// Returns the named Repository or, without a name, all in the namespace. Returns `None` if they cannot be read.
-async fn read_repositories(client: &Client, name: Option<&str>) -> Option<Vec<Repository>> {
+pub(in crate::plugin) async fn read_repositories(
+    client: &Client,
+    name: Option<&str>,
+) -> Option<Vec<Repository>> {
     let params = ListParams {
         field_selector: name.map(|name| format!("metadata.name={name}")),
         ..ListParams::default()
@@ -224,7 +246,10 @@ async fn read_repositories(client: &Client, name: Option<&str>) -> Option<Vec<Re
 
 /// Explains why a pull request may not be tracked. Only the Git host knows the actual cause, so this lists the causes that
 /// the Repositories' settings allow.
-fn explain_untracked(repositories: Option<&[Repository]>, name: Option<&str>) -> String {
+pub(in crate::plugin) fn explain_untracked(
+    repositories: Option<&[Repository]>,
+    name: Option<&str>,
+) -> String {
     let Some(repositories) = repositories else {
         return "It may be closed, a draft or from a fork. Ask a user who can read its Repository to check it.".to_owned();
     };

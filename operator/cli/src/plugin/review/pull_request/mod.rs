@@ -3,5 +3,5 @@
 
 pub(super) mod decide;
 pub(in crate::plugin) mod lookup;
-pub(super) mod plan;
+pub(in crate::plugin) mod plan;
 mod previews;

@@ -94,13 +94,15 @@ async fn read<'a>(
             diff?
         }
         (PreviewPhase::NoChanges, _) => diff::empty("No changes."),
-        (PreviewPhase::Unaffected, _) => diff::empty(&escape_line(&previews.describe(entry))),
+        (PreviewPhase::Unaffected | PreviewPhase::Removed, _) => {
+            diff::empty(&escape_line(&previews.describe(entry)))
+        }
         _ => bail!("{}", previews.describe(entry)),
     };
     Ok((entry, diff))
 }
 
-pub(super) async fn read_diff(
+pub(in crate::plugin) async fn read_diff(
     client: &Client,
     entry: &WorkspacePreview,
     plan: &PreviewPlan,
@@ -109,6 +111,8 @@ pub(super) async fn read_diff(
         // A provisional plan uses unknown outputs of a dependency, so it has no digest.
         let identity = if plan.is_provisional() {
             "it is provisional".to_owned()
+        } else if !plan.has_digest() {
+            "it was submitted".to_owned()
         } else {
             format!("its digest is {}", plan.digest)
         };
@@ -152,6 +156,12 @@ async fn print_context(
     for note in &entry.notes {
         printer.note(&format!("Note: {}", escape_message(note)));
     }
+    if !entry.not_previewed().is_empty() {
+        print(format!(
+            "Not previewed: {}. These edits can change the plan.",
+            entry.not_previewed().join(", ")
+        ));
+    }
     print_rules_and_holds(&entry.rules, workspace, &entry.obstacles, printer);
     explain::print(&entry.obstacles, printer);
     if let Some(outlook) = preview_outlook(status.state, workspace, entry) {
@@ -176,7 +186,7 @@ async fn print_context(
     }
     print(format!("Head commit: {}", status.head_commit));
 
-    if let Some(plan) = entry.plan.as_ref().filter(|plan| !plan.is_provisional()) {
+    if let Some(plan) = entry.plan.as_ref().filter(|plan| plan.has_digest()) {
         for (label, decision) in [
             ("Approved", ApprovalDecision::Approve),
             ("Rejected", ApprovalDecision::Reject),

@@ -128,6 +128,11 @@ impl Previews {
         })
     }
 
+    /// Whether the preview for this Workspace is that of a submitted manifest.
+    pub(super) fn is_submitted(&self, name: &str) -> bool {
+        self.entry(name).is_ok_and(|entry| entry.submission.is_some())
+    }
+
     fn explain_missing(&self) -> String {
         let branch = format!(
             "Only Workspaces that have spec.pullRequests and follow its target branch {:?} are previewed; see the status.warnings of Repository {:?}.",
@@ -161,6 +166,17 @@ impl Previews {
                 "{preview} is provisional, because an output of a dependency is known only after its apply. It cannot be \
                  approved or rejected. After the merge, the Workspace plans again under its approval policy. To stop the \
                  change, reject the dependency's preview."
+            ),
+            PreviewPhase::Planned if entry.submission.is_some() => format!(
+                "{preview} is that of a submitted manifest, so it cannot be approved or rejected. Decide on the Workspace's \
+                 own plan after the merge."
+            ),
+            PreviewPhase::Removed => {
+                format!("Pull request {number} removes the manifest of Workspace {name:?}.")
+            }
+            PreviewPhase::NotPreviewed => format!(
+                "The edits of Workspace {name:?} in pull request {number} cannot be previewed: {}.",
+                entry.not_previewed().join(", ")
             ),
             PreviewPhase::Planned => format!("{preview} has changes."),
             PreviewPhase::Denied => format!("{preview} is denied by a PlanPolicy."),
@@ -238,7 +254,8 @@ impl Previews {
         if is_rejection
             && may_have_changes(entry)
             && let Some(latest) = entry.plans().next()
-            && !latest.is_provisional()
+            && latest.has_digest()
+            && entry.submission.is_none()
         {
             return Ok(latest);
         }
@@ -254,7 +271,8 @@ impl Previews {
         }
 
         let is_harmless = match (entry.phase, &entry.plan) {
-            (PreviewPhase::Planned, _) if entry.is_provisional() => true,
+            (PreviewPhase::Planned, _) if entry.is_provisional() || entry.submission.is_some() => true,
+            (PreviewPhase::Removed | PreviewPhase::NotPreviewed, _) => true,
             (PreviewPhase::Planned, Some(plan)) => return Ok(plan),
             (PreviewPhase::Unaffected | PreviewPhase::NoChanges | PreviewPhase::Skipped, _) => true,
             _ => is_rejection,
@@ -279,6 +297,12 @@ impl Previews {
                 .any(|candidate| candidate.entry.name == entry.name);
             // A provisional preview needs no rejection. Its changes come from a dependency's outputs, which do not change once
             // the dependency's preview is rejected.
+            ensure!(
+                is_rejected || !may_have_changes(entry) || entry.submission.is_none(),
+                "Nothing is rejected in Workspace {:?}, because its preview is that of a submitted manifest. Decline the pull \
+                 request on the Git host, or reject the Workspace's own plan after the merge.",
+                entry.name
+            );
             ensure!(
                 is_rejected || !may_have_changes(entry) || entry.is_provisional(),
                 "Nothing is rejected in Workspace {:?}. {}\nWhen it has a plan, run: kubectl ashlar reject {} {}",
@@ -387,8 +411,8 @@ impl Previews {
         Ok(())
     }
 
-    /// A pull request from a fork is previewed only after a user allows its commit. Fails if allowing `commit` for
-    /// Workspace `name` would have no effect.
+    /// A pull request from a fork is previewed only after a user allows its commit. That permission also accepts the edits
+    /// that cannot be previewed. Fails if allowing `commit` for Workspace `name` would have no effect.
     pub(in crate::plugin) fn check_fork(&self, name: &str, commit: &str) -> anyhow::Result<()> {
         let number = self.number();
         let status = &self.status;
@@ -397,7 +421,11 @@ impl Previews {
             "Pull request {number} is not open."
         );
         ensure!(
-            status.fork,
+            status.fork
+                || status
+                    .workspaces
+                    .iter()
+                    .any(|entry| !entry.not_previewed().is_empty()),
             "Pull request {number} is not from a fork, so its previews need no permission."
         );
         ensure!(

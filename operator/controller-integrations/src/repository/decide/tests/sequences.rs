@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use ashlar_api::{CheckPhase, PreviewPhase, PreviewResult, PullRequestState};
 use ashlar_githost::StatusState::{self, Failure, Pending, Success};
+use ashlar_report::basis::Caveat;
 
 use super::{
     executor::{Effect, Mishap},
     judge::{DEPENDENT, UPSTREAM},
     simulation::Simulation,
 };
-use crate::preview::basis::Caveat;
 
 /// Pull request 1 into `main`, whose previews have started.
 fn started(workspaces: &[&str]) -> Simulation {

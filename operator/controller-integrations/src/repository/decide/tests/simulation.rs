@@ -12,6 +12,7 @@ use ashlar_api::{
 use ashlar_clock::Instant;
 use ashlar_controller_model::gate::check::{CheckProgress, CheckRequest, CheckRule};
 use ashlar_githost::{HostError, HostErrorKind, Request, StatusState};
+use ashlar_report::comment::{CheckOutputs, Extracts};
 use jiff::Timestamp;
 use serde_json::json;
 
@@ -23,7 +24,6 @@ use super::{
 use crate::{
     preview::{self, checks::CheckRules, tracker::DuePreview},
     repository::{
-        comment::{CheckOutputs, Extracts, render_draft},
         decide::decide,
         examples,
         model::{
@@ -398,7 +398,7 @@ impl Simulation {
         let now = self.now();
         let request = self.memory.requests.get_mut(&number).unwrap();
         if let Some(draft) = report.comment {
-            let text = render_draft(&draft, request, &Extracts::new(), &CheckOutputs::new());
+            let text = request.render(&draft, &Extracts::new(), &CheckOutputs::new());
             self.host.comments.insert(number, text);
             request.status.report.comment_id = Some(number);
             request.status.report.comment_hash = Some(draft.hash);

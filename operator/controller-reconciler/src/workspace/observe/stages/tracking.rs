@@ -231,8 +231,7 @@ fn preview_error(subject: &Subject<'_>) -> Option<InputError> {
     let settings = spec.pull_requests.as_ref()?;
     let limits = (subject.capabilities.previews, &subject.capabilities.jobs);
 
-    let is_fork = false;
-    preview::spec(spec, settings, limits, is_fork)
+    preview::spec(spec, settings, limits, preview::Author::Trusted)
         .and_then(|_| {
             preview::check_account(settings, subject.service_accounts, &subject.reference.namespace)
         })

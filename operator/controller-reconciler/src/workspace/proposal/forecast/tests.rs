@@ -130,7 +130,7 @@ impl Case {
             now: Timestamp::from_second(3600).unwrap(),
         };
         let subject = ForecastSubject {
-            request: &spec,
+            request: Some(&spec),
             entry: &entry,
             drift: self.drift.clone(),
             previews: &self.previews,

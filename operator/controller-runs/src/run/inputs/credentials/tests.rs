@@ -104,6 +104,7 @@ async fn the_path_of_a_credential_file_is_also_valid_in_a_preview() {
         kind: 1.into(),
         workspace_account: None,
         is_untrusted: false,
+        submission_expires_at: None,
     };
     for written in [
         store.write(&client, &workspace, None, &inputs).await,

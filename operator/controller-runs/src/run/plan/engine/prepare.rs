@@ -57,6 +57,8 @@ pub(crate) struct Prepared {
 /// Why the current configuration cannot be planned.
 struct Invalid {
     error: RunError,
+    /// The errors in the files, with those files.
+    diagnostics: Option<Box<(Diags, Sources)>>,
     /// Whether the configuration may set `prevent_destroy`. If so, a destroy must not use an earlier
     /// configuration.
     may_protect: bool,
@@ -99,6 +101,9 @@ pub(crate) async fn prepare(
     {
         let earlier = from_stored_plan(session, digest, inputs, stored, Some(invalid.settings)).await;
         return earlier.map_err(|_| invalid.error);
+    }
+    if let Some((diags, sources)) = invalid.diagnostics.as_deref() {
+        session.handle.set_diagnostics(diags, sources, &inputs.redactor);
     }
     Err(invalid.error)
 }
@@ -169,12 +174,18 @@ fn from_bundle(
             Reason::InvalidConfiguration,
             inputs.redactor.errors(errors, &sources),
         ),
+        diagnostics: None,
         may_protect: protected_resource(&tree, resources(state)).is_some()
             || may_hide_protection(&files, errors, &sources),
         settings: destroy_settings::of_source(&bundle, &tree, &diags),
     };
     if diags.has_errors() {
-        return Err(invalid(&diags));
+        let invalid = invalid(&diags);
+        let diagnostics = Some(Box::new((diags, sources)));
+        return Err(Invalid {
+            diagnostics,
+            ..invalid
+        });
     }
 
     // Modules are loaded from memory, never from the working directory, which providers can modify.

@@ -26,12 +26,9 @@ mod unchecked;
 
 use std::collections::BTreeSet;
 
-use ashlar_api::MaskedAttributes;
+use ashlar_api::{MaskedAttributes, truncate_to};
 use ashlar_config::Tree;
-use ashlar_controller_model::{
-    reporting::message::{Redactor, truncate_to},
-    states::state::api_int,
-};
+use ashlar_controller_model::{reporting::message::Redactor, states::state::api_int};
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{Importing, Plan, Schemas, show::whole_plan_json};
 use ashlar_state::{decode_identity, decode_object};

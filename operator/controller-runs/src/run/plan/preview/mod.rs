@@ -1,4 +1,4 @@
-//! Plans the files of a pull request.
+//! Plans the files of a pull request or a PlanRequest.
 //!
 //! A preview takes no lock, stores no plan that can be applied, and changes no state, hold or Workspace status.
 //! It writes only the Plan objects with its diff, and the *export*: the masked plan that its checks read.
@@ -13,7 +13,7 @@
 mod planned_outputs;
 mod provisional;
 
-use ashlar_api::{PlanStatus, Reason, Standing};
+use ashlar_api::{PlanStatus, Reason, SUBMITTED_PREFIX, Standing};
 use ashlar_controller_model::{
     previews::planned_outputs::PlannedOutputs,
     run::{
@@ -236,6 +236,13 @@ async fn report(
         if !plan.deferred.is_empty() {
             status.standing = Standing::Pending;
         }
+    } else if let Some(info) = session
+        .preview
+        .as_ref()
+        .filter(|info| info.submission_expires_at.is_some())
+    {
+        let hash = keys.keyed_hash(format!("{} {}", info.uid, status.digest).as_bytes());
+        status.digest = format!("{SUBMITTED_PREFIX}{hash}");
     }
 
     if status.standing != Standing::Pending {

@@ -4,9 +4,10 @@
 
 use std::collections::BTreeMap;
 
+use ashlar_api::truncate_to;
 use ashlar_controller_model::{
     changes::applied_inputs::{AppliedInputs, Input},
-    reporting::message::{Redactor, truncate_to},
+    reporting::message::Redactor,
     settings::inputs::{RunInputs, Setting},
 };
 use ashlar_eval::source_text;

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{Attribution, PlanReview, escape_line};
-use ashlar_controller_model::{reporting::message::truncate_to, states::state::api_int};
+use ashlar_api::{Attribution, PlanReview, escape_line, truncate_to};
+use ashlar_controller_model::states::state::api_int;
 
 use super::input_changes::CONTENT;
 
