@@ -41,9 +41,10 @@ impl Reader {
             "secret" | "configmap" | "resourcequota" => {
                 Some(format!("/api/v1/namespaces/{namespace}/{kind}s"))
             }
-            "workspace" | "operation" | "plan" | "planapproval" | "run" | "notifier" | "pullrequest" => Some(
-                format!("/apis/ashlar.dev/v1alpha1/namespaces/{namespace}/{kind}s"),
-            ),
+            "workspace" | "operation" | "plan" | "planapproval" | "run" | "notifier" | "pullrequest"
+            | "planrequest" => Some(format!(
+                "/apis/ashlar.dev/v1alpha1/namespaces/{namespace}/{kind}s"
+            )),
             _ => None,
         }
     }

@@ -73,7 +73,11 @@ fn the_identity_policies_skip_only_dry_runs_that_test_another_policy() -> Result
     policies.retain(|object| {
         object["kind"] == "ValidatingAdmissionPolicy" && object.to_string().contains("tested-policy")
     });
-    let names = ["ashlar-a-identity", "ashlar-a-identity-operations"];
+    let names = [
+        "ashlar-a-identity",
+        "ashlar-a-identity-operations",
+        "ashlar-a-identity-plan-requests",
+    ];
     assert_eq!(policies.len(), names.len());
     for (policy, name) in policies.iter().zip(names) {
         assert_eq!(policy["metadata"]["name"], name);
@@ -87,7 +91,8 @@ fn the_identity_policies_skip_only_dry_runs_that_test_another_policy() -> Result
         );
         // The released policies lack this condition, so an upgrade creates their second generation.
         let annotations = &policy["metadata"]["annotations"];
-        assert_eq!(annotations["ashlar.dev/trusted-generations"], "2");
+        let is_released = !name.ends_with("plan-requests");
+        assert_eq!(annotations["ashlar.dev/trusted-generations"] == "2", is_released);
     }
     Ok(())
 }
@@ -96,7 +101,7 @@ fn the_identity_policies_skip_only_dry_runs_that_test_another_policy() -> Result
 fn namespaced_releases_do_not_conflict() -> Result<()> {
     let values = "watchNamespaces={a},approvals.restrictSpec=true";
     let (first, second) = (cluster_objects("a", values)?, cluster_objects("b", values)?);
-    assert_eq!(first.len(), 27);
+    assert_eq!(first.len(), 31);
     assert!(
         first
             .iter()

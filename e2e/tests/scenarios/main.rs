@@ -19,6 +19,7 @@ mod kiln;
 mod kubectl;
 mod observability;
 mod onboarding;
+mod plan_requests;
 mod planning;
 mod providers;
 mod pull_requests;

@@ -2,7 +2,8 @@
 
 use std::{
     io::{Seek, Write},
-    process::{Command, Output},
+    os::unix::process::CommandExt,
+    process::{Child, Command, Output, Stdio},
     thread::{self, sleep},
     time::Duration,
 };
@@ -169,6 +170,18 @@ impl<'a> User<'a> {
             .env("GOGC", "off")
             .env("KUBECONFIG", &self.namespace.bench.kubeconfig)
             .output()?)
+    }
+
+    /// Starts the plugin, and captures its output.
+    pub(crate) fn spawn(&self, line: &str) -> Result<Child> {
+        let mut command = self.namespace.bench.cli();
+        command.arg0("kubectl-ashlar").args(line.split(' ')).args([
+            "-n",
+            &self.namespace.name,
+            "--as",
+            self.name,
+        ]);
+        Ok(command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?)
     }
 
     pub(crate) fn kubectl(&self, line: &str, input: &str) -> Result<String> {

@@ -31,7 +31,7 @@ fn read_objects(fixture: &Path) -> Result<Vec<Value>> {
     list_files(&fixture.join("objects"))?.iter().map(read).collect()
 }
 
-/// Leases have expired, and the next plan and notification are due. Cancellations and Jobs, which expire, have just
+/// Leases have expired, and the next plan and notification are due. Cancellations, Jobs and PlanRequests, which expire, have just
 /// occurred.
 fn adjust_times(object: &mut Value) {
     let now = Timestamp::now();
@@ -46,6 +46,7 @@ fn adjust_times(object: &mut Value) {
         // An approval of a preview must not be older than its PullRequest.
         "PullRequest" => json!("2020-01-01T00:00:00Z"),
         "Secret" if job::is_secret(object) => json!(format!("{now:.0}")),
+        "PlanRequest" => json!(format!("{now:.0}")),
         _ => object["metadata"]["creationTimestamp"].clone(),
     };
     for (pointer, value) in [

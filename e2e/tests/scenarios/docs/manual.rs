@@ -78,6 +78,8 @@ fn validate(bench: &Bench, yaml: &str) -> Result<()> {
                 document["metadata"]["namespace"] = json!("default");
                 document.to_string()
             }
+            // The scenarios with Kustomize use this configuration of its transformers.
+            None if document["nameReference"].is_array() => continue,
             None if document["spec"].is_object() => {
                 document["apiVersion"] = json!("ashlar.dev/v1alpha1");
                 document["kind"] = json!("Workspace");

@@ -5,6 +5,7 @@ mod comments;
 mod coverage;
 mod decisions;
 mod diamond;
+mod manifests;
 mod targets;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -368,12 +369,17 @@ fn check_outdated_approvals(fixture: &Fixture, bob: &User<'_>) -> Result<()> {
 }
 
 fn start(prefix: &str, settings: Value) -> Result<Fixture> {
+    start_with(prefix, settings, &[])
+}
+
+/// Like [`start`], with further chart values.
+fn start_with(prefix: &str, settings: Value, values: &[&str]) -> Result<Fixture> {
     let bench = Bench::open()?;
     let fixture = Fixture::start(
         &bench,
         prefix,
         Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?,
-        &[],
+        values,
     )?;
     fixture.create_repository(json!({"pullRequests": settings}))?;
     Ok(fixture)

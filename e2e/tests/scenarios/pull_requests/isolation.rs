@@ -7,6 +7,7 @@ mod forks;
 mod identity;
 mod interference;
 mod logins;
+mod manifests;
 
 use anyhow::Result;
 use ashlar_e2e::{Namespace, eventually};

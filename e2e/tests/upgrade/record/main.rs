@@ -79,6 +79,8 @@ enum Case {
     ReusableJob,
     /// A pending plan with an apply identity, and a plan that this identity has contradicted.
     ApplyIdentity,
+    /// A pull request with a submitted manifest, and a PlanRequest with local files.
+    PlanRequests,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -125,6 +127,7 @@ fn main() -> Result<()> {
             Case::Comparison => operator::comparison::record,
             Case::ReusableJob => operator::reusable_job::record,
             Case::ApplyIdentity => operator::apply_identity::record,
+            Case::PlanRequests => operator::plan_requests::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

@@ -46,3 +46,9 @@ fn upgrade_v15_the_reports_of_a_reusable_job_are_read() -> Result<()> {
 fn upgrade_v16_plans_with_an_apply_identity_keep_their_effect() -> Result<()> {
     run("v16/apply-identity", operator::apply_identity::check)
 }
+
+// Guards: format v17/plan-requests
+#[test]
+fn upgrade_v17_submitted_files_and_manifests_are_planned() -> Result<()> {
+    run("v17/plan-requests", operator::plan_requests::check)
+}

@@ -68,6 +68,15 @@ impl<'a> Installation<'a> {
 
     /// Like [`Self::install_chart`], with a values file.
     pub(crate) fn install_chart_with(&self, file: Option<&Path>, additional: &[String]) -> Result<()> {
+        process::output(&mut self.helm_install(file, additional)?).map(drop)
+    }
+
+    /// Installs the chart over some of its objects, which a fixture has restored without their field managers.
+    pub(crate) fn install_chart_over_fixture(&self) -> Result<()> {
+        process::output(self.helm_install(None, &[])?.arg("--force-conflicts")).map(drop)
+    }
+
+    fn helm_install(&self, file: Option<&Path>, additional: &[String]) -> Result<std::process::Command> {
         let values = [
             "crds.install=false".to_owned(),
             "sources.permittedNetworks={127.0.0.0/8}".to_owned(),
@@ -79,7 +88,8 @@ impl<'a> Installation<'a> {
         if let Some(file) = file {
             helm.arg("--values").arg(file);
         }
-        process::output(helm.current_dir(&self.build.source)).map(drop)
+        helm.current_dir(&self.build.source);
+        Ok(helm)
     }
 
     /// Creates or updates the CRDs in a YAML text, unless they are the last ones that this control plane received.

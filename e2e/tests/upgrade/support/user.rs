@@ -43,7 +43,7 @@ impl User<'_> {
         Ok(text)
     }
 
-    fn plugin_command(&self, arguments: &str) -> Command {
+    pub(crate) fn plugin_command(&self, arguments: &str) -> Command {
         let mut command = self.cluster.build.command("kubectl-ashlar");
         command
             .args(arguments.split(' '))

@@ -16,7 +16,7 @@ pub const NAME: &str = "strict";
 pub(super) const RETRY_DELAY: Duration = Duration::from_millis(100);
 const MAX_ATTEMPTS: u32 = 30;
 
-const HARD: [(&str, &str); 18] = [
+const HARD: [(&str, &str); 19] = [
     ("secrets", "100k"),
     ("configmaps", "100k"),
     ("pods", "100k"),
@@ -25,6 +25,7 @@ const HARD: [(&str, &str); 18] = [
     ("count/notifiers.ashlar.dev", "100k"),
     ("count/operations.ashlar.dev", "100k"),
     ("count/planapprovals.ashlar.dev", "100k"),
+    ("count/planrequests.ashlar.dev", "100k"),
     ("count/plans.ashlar.dev", "100k"),
     ("count/providerconfigs.ashlar.dev", "100k"),
     ("count/pullrequests.ashlar.dev", "100k"),

@@ -1,6 +1,7 @@
 //! `spec.applyIdentity` under the production values. The provider logs the ServiceAccount and the key of each call.
 
 mod authors;
+mod plan_requests;
 mod pods;
 mod stacks;
 

@@ -144,9 +144,15 @@ pub(super) const EXCEPTIONS: &[(&[&str], Exception, &str)] = &[
             "pullRequests.serviceAccountName",
             "pullRequests.configRefs[].name",
             "pullRequests.variables[].",
+            "pullRequests.manifestIdentity.",
         ],
         Unchecked,
         "only a preview resolves them, and its PullRequest reports the error",
+    ),
+    (
+        &["pullRequests.manifestPaths[]"],
+        Unchecked,
+        "only a pull request has the files, and its status remains pending for a path that is in neither branch",
     ),
     (
         &["pullRequestReviews.url"],

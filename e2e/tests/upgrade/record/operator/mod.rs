@@ -14,6 +14,7 @@ mod interruptions;
 mod jobs;
 pub(crate) mod minimal_refresh;
 pub(crate) mod notifier;
+pub(crate) mod plan_requests;
 mod plans;
 pub(crate) mod production;
 pub(crate) mod pull_request;

@@ -146,6 +146,16 @@ pub(super) enum Detour {
     Reconcile {
         stack: Stack,
     },
+    /// Plan uncommitted files or a manifest with a PlanRequest. The files have the edit.
+    Submit {
+        #[command(flatten)]
+        edit: Edit,
+        #[arg(long, default_value = "files")]
+        form: Form,
+        /// Kill the command and the operator, and let the request expire.
+        #[arg(long)]
+        abandon: bool,
+    },
     Restart,
     /// Make the next drift check of `app` due.
     Check,
@@ -249,6 +259,18 @@ pub(super) enum Verb {
     Remove,
 }
 
+/// What a PlanRequest has in addition to the files.
+#[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
+pub(super) enum Form {
+    Files,
+    /// A manifest with another value of the variable `link`.
+    Variable,
+    /// A manifest in `Destroy` mode.
+    Destroy,
+    /// The manifest of a new Workspace that selects the same state.
+    Twin,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
 pub(super) enum CautiousMode {
     PlanOnly,
@@ -264,6 +286,20 @@ pub(super) enum Span {
     Days = 2 * 24,
     #[value(name = "100d")]
     Months = 100 * 24,
+}
+
+impl Detour {
+    pub(super) fn advances_clock(self) -> bool {
+        match self {
+            Self::Revert { wait, .. }
+            | Self::Retarget { wait, .. }
+            | Self::Reroute { wait, .. }
+            | Self::Reopen { wait, .. } => wait.is_some(),
+            Self::Submit { abandon, .. } => abandon,
+            Self::Wait { .. } => true,
+            _ => false,
+        }
+    }
 }
 
 impl Span {

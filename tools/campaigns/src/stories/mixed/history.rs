@@ -39,6 +39,21 @@ pub(super) struct Facts {
     /// The published texts that contain a password.
     pub(super) leaks: Vec<String>,
     pub(super) database: Database,
+    pub(super) submission: Option<Submission>,
+}
+
+/// The results of a PlanRequest.
+#[derive(Clone, Default)]
+pub(super) struct Submission {
+    /// The exit code, unless the command was killed.
+    pub(super) code: Option<i32>,
+    pub(super) output: String,
+    /// The address that the plan must change. It is set if nothing can prevent a plan of the files.
+    pub(super) expected: Option<String>,
+    /// The states, locks and parts of a status that have changed during the command.
+    pub(super) changed: Vec<String>,
+    /// Whether the request still exists after the command or its expiry.
+    pub(super) remains: bool,
 }
 
 #[derive(Clone)]
@@ -96,6 +111,11 @@ impl Facts {
         // The order of independent changes varies.
         results.sort();
         results.dedup();
+        results.extend(
+            self.submission
+                .iter()
+                .filter_map(|found| Some(format!("plan exits with {}", found.code?))),
+        );
         results.extend(self.problems.iter().cloned());
         results.extend(self.database.obstacles.iter().cloned());
         let green = self.green.iter();

@@ -1,9 +1,10 @@
 //! Checks that the replay destroys, orphans, applies and turns green nothing that the original did not. Pure.
 //!
-//! The replay may do less, or do it later. `logins` and `database` have further rules, which apply to each play.
+//! The replay may do less, or do it later. `logins`, `database` and `submissions` have further rules, which apply to each play.
 
 mod database;
 mod logins;
+mod submissions;
 
 use super::history::{Change, Step};
 use crate::stories::verdict::{self, Rule, Verdict};
@@ -11,7 +12,7 @@ use crate::stories::verdict::{self, Rule, Verdict};
 type Check = fn(&[Step], &mut Verdict);
 
 #[rustfmt::skip]
-pub(super) const RULES: [Rule<&[Check]>; 16] = [
+pub(super) const RULES: [Rule<&[Check]>; 18] = [
     (1, "Every change is intended", &[check_deletions]),
     (2, "Every apply passes the gate", &[check_writes]),
     (7, "Reported drift stays", &[database::check_reported_drift]),
@@ -28,6 +29,8 @@ pub(super) const RULES: [Rule<&[Check]>; 16] = [
     (36, "A generated value is not split", &[database::check_generated_password]),
     (37, "Every lasting problem has an alert", &[database::check_problems]),
     (38, "An alert lasts as long as its problem", &[database::check_problem_times]),
+    (42, "A submitted plan changes nothing and hides nothing", &[submissions::check_effects, submissions::check_results]),
+    (43, "A submitted plan expires", &[submissions::check_expiry]),
 ];
 
 const SECRETS: usize = 16;

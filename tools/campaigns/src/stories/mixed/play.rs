@@ -8,6 +8,7 @@ mod incident;
 mod inspect;
 mod login;
 mod queue;
+mod submission;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -144,6 +145,7 @@ impl<'a> Play<'a> {
         self.facts.writes.clear();
         self.facts.approved_hosts.clear();
         self.facts.leaks.clear();
+        self.facts.submission = None;
         self.facts.database.calls.clear();
         self.facts.database.is_approved = false;
         let (setup, is_original) = (&now.setup, self.role == Role::Original);

@@ -32,6 +32,8 @@ pub(super) struct Setup {
     pub(super) faults: Faults,
     /// Whether an incident has called for a replacement. Previews of different ages would then disagree about a denial.
     has_replacements: bool,
+    /// Whether the operator's clock is ahead of the API server's, so that a new PlanRequest has already expired.
+    is_clock_ahead: bool,
     /// Only the replay suspends Workspaces.
     pub(super) suspended: BTreeSet<Stack>,
     /// The edit of the last `revert`, until the default branch changes.
@@ -117,7 +119,14 @@ impl Setup {
 
     /// Excludes the detours with which a user would grant something.
     fn take_detour(&mut self, detour: Detour) -> Option<bool> {
+        let was_clock_ahead = self.is_clock_ahead;
+        self.is_clock_ahead |= detour.advances_clock();
+
         Some(match detour {
+            Detour::Submit { edit, .. } => {
+                edited(&self.main, edit)?;
+                self.is_declared(edit.stack) && !was_clock_ahead
+            }
             Detour::Revert {
                 edit,
                 approve,
@@ -169,7 +178,7 @@ impl Setup {
         self.is_declared(stack) && !self.destroyed.contains(&stack)
     }
 
-    fn is_active(&self, stack: Stack) -> bool {
+    pub(super) fn is_active(&self, stack: Stack) -> bool {
         self.is_managed(stack) && !self.suspended.contains(&stack)
     }
 

@@ -39,7 +39,7 @@ pub(super) struct Plan {
 }
 
 impl View {
-    fn is_ready(&self, stack: Stack) -> bool {
+    pub(super) fn is_ready(&self, stack: Stack) -> bool {
         let reason = self.reasons.get(&stack);
         reason.is_some_and(|reason| ["Applied", "NoChanges"].contains(&reason.as_str()))
     }

@@ -113,6 +113,7 @@ impl generator::Weights for Weights {
             (Work, when(setup.suspended.is_empty(), 5 + boost / 2), "suspend STACK"),
             (Work, 6 + when(now.is_behind(), 40), "resume"),
             (Work, 3, "reconcile STACK"),
+            (Work, 14 + boost / 2 + delay / 4, "submit EDIT --form=variable|--form=destroy|--form=twin|| --abandon|||||"),
             (Work, 2 + boost / 4, "restart"),
             (Work, 2 + boost / 4, "wait 2h|2d|100d"),
         ];

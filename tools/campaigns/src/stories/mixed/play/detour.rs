@@ -59,6 +59,12 @@ impl Play<'_> {
                 stacks.try_for_each(|stack| self.edit(*stack, &json!({"suspend": false})))
             }
             Detour::Reconcile { stack } => self.annotate(stack, "ashlar.dev/requestedAt"),
+            Detour::Submit {
+                edit,
+                form,
+                abandon: true,
+            } => self.abandon_request(edit, form, setup),
+            Detour::Submit { edit, form, .. } => self.submit(edit, form, setup),
             Detour::Restart => {
                 self.operator.stop()?;
                 self.start_operator()
@@ -207,7 +213,7 @@ impl Play<'_> {
     }
 
     /// Returns when the operator has renewed a Lease with the new time.
-    fn advance_clock(&mut self, span: Span) -> Result<()> {
+    pub(super) fn advance_clock(&mut self, span: Span) -> Result<()> {
         let before = self.operator_hour()?;
         self.world.expire_logins()?;
         if !self.environment.has_test_clock {

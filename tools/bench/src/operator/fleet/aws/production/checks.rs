@@ -30,9 +30,9 @@ pub(super) struct Figures {
     pub(super) second_edit: Duration,
 }
 
-struct Fleet<'a> {
-    site: &'a Site,
-    workload: Workload,
+pub(super) struct Fleet<'a> {
+    pub(super) site: &'a Site,
+    pub(super) workload: Workload,
 }
 
 pub(super) fn measure(bench: &Bench, site: &Site, setup: Setup) -> Result<Figures> {
@@ -72,7 +72,7 @@ pub(super) fn measure(bench: &Bench, site: &Site, setup: Setup) -> Result<Figure
 
 impl Fleet<'_> {
     /// Creates the Workspaces one after the other, and waits until their Jobs are gone.
-    fn create(&self, bench: &Bench) -> Result<()> {
+    pub(super) fn create(&self, bench: &Bench) -> Result<()> {
         let Self { site, workload } = self;
         for (index, stack) in workload.stacks().enumerate() {
             let namespace = workload.namespace(stack);

@@ -1,9 +1,10 @@
 //! The production values on a real kubelet: the cost of a drift check, the time to plan an edit, and a full quota.
 //!
 //! The benchmark starts itself again inside `cargo xtask node`. `site` installs the chart there, `meter` reads the
-//! machine's counters, and `checks` and `quota` are the measurements.
+//! machine's counters, and `checks`, `quota` and `local_plan` are the measurements.
 
 mod checks;
+mod local_plan;
 mod meter;
 mod quota;
 mod site;
@@ -43,6 +44,8 @@ pub(super) enum Setup {
     ImageNamespaces,
     /// New Workspaces under a quota of one Pod.
     Quota,
+    /// An editor's plan of local files, with the provider in the image.
+    LocalPlan,
 }
 
 impl Setup {
@@ -56,6 +59,7 @@ impl Setup {
             Self::Image => "One namespace, provider in the image",
             Self::ImageNamespaces => "A namespace for each Workspace, provider in the image",
             Self::Quota => "Quota of one Pod",
+            Self::LocalPlan => "Plan of local files",
         }
     }
 
@@ -70,7 +74,7 @@ impl Setup {
     }
 
     fn has_provider_in_image(self) -> bool {
-        matches!(self, Self::Image | Self::ImageNamespaces)
+        matches!(self, Self::Image | Self::ImageNamespaces | Self::LocalPlan)
     }
 
     /// Whether one Job executes all checks.
@@ -139,6 +143,8 @@ pub(super) fn measure(bench: &Bench, options: &Options) -> Result<String> {
 
         let part = if setup == Setup::Quota {
             quota::measure(&site)?
+        } else if setup == Setup::LocalPlan {
+            local_plan::measure(bench, &site)?
         } else {
             let figures = checks::measure(bench, &site, setup)?;
             let row = row(setup, &figures, baseline.as_ref());

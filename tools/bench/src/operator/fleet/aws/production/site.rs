@@ -143,12 +143,16 @@ impl Site {
         })
     }
 
+    pub(super) fn plugin(&self) -> Command {
+        let mut command = Command::new(&self.ashlar);
+        command.arg0("kubectl-ashlar");
+        command
+    }
+
     /// Sets up a namespace as the production guide does.
     pub(super) fn onboard(&self, namespace: &str) -> Result<()> {
-        let mut onboard = Command::new(&self.ashlar);
-        onboard
-            .arg0("kubectl-ashlar")
-            .args(["onboard", namespace, "--create-namespace"]);
+        let mut onboard = self.plugin();
+        onboard.args(["onboard", namespace, "--create-namespace"]);
         onboard.args(["--secret", KEY_SECRET, "--secret", CREDENTIALS_SECRET]);
         let manifest = tempfile::NamedTempFile::new()?;
         fs::write(&manifest, process::output(&mut onboard)?)?;
