@@ -7,7 +7,7 @@
 #
 # `cargo xtask e2e node` builds both from this file, with local files in place of the stages `build` and `system`.
 
-FROM docker.io/library/rust:1.95-slim-bookworm AS build
+FROM docker.io/library/rust:1.100-slim-bookworm AS build
 ARG TARGETARCH
 # The commit for `ashlar --version`, if the context has no .git directory.
 ARG ASHLAR_COMMIT

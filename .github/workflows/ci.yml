@@ -20,7 +20,7 @@ jobs:
     # The node tests run a kubelet as root, and build the image from the files of a Debian 12 system. With cgroup v2, they
     # enable controllers in the root cgroup, which fails in a private cgroup namespace because its root has processes.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init --cgroupns=host
     steps:
       - uses: actions/checkout@v6

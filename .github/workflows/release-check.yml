@@ -25,7 +25,7 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
@@ -58,7 +58,7 @@ jobs:
         part: ${{ fromJSON(needs.build.outputs.parts) }}
     # As in ci.yml. The tests with Argo CD also create network namespaces.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init --cgroupns=host
     steps:
       - uses: actions/checkout@v6

@@ -1,6 +1,6 @@
 module corpuspeer
 
-go 1.25
+go 1.27.0
 
 require (
 	github.com/hashicorp/hcl/v2 v2.24.0

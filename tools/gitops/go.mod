@@ -1,6 +1,6 @@
 module ashlar.dev/tools/gitops
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/evanphx/json-patch/v5 v5.9.11

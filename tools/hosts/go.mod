@@ -1,20 +1,21 @@
 module ashlar.dev/tools/hosts
 
-go 1.26.0
+go 1.27.0
 
 require (
-	github.com/google/go-containerregistry v0.21.6
-	github.com/klauspost/compress v1.18.6
-	golang.org/x/crypto v0.54.0
+	github.com/google/go-containerregistry v0.22.1
+	github.com/klauspost/compress v1.21.1
+	golang.org/x/crypto v0.62.0
+	golang.org/x/crypto/openpgp v0.1.0-deprecated
 )
 
 require (
-	github.com/docker/cli v29.4.3+incompatible // indirect
+	github.com/docker/cli v29.7.2+incompatible // indirect
 	github.com/docker/docker-credential-helpers v0.9.3 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
 	github.com/sirupsen/logrus v1.9.4 // indirect
-	golang.org/x/sync v0.20.0 // indirect
-	golang.org/x/sys v0.47.0 // indirect
+	golang.org/x/sync v0.22.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 	gotest.tools/v3 v3.5.2 // indirect
 )

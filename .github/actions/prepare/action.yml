@@ -18,11 +18,17 @@ runs:
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         echo "CARGO_TARGET_DIR=$HOME/.cache/ashlar/target" >> "$GITHUB_ENV"
         echo "CARGO_INCREMENTAL=0" >> "$GITHUB_ENV"
+    # The container's Python is too old. uv installs the version in .python-version.
+    - uses: astral-sh/setup-uv@v7
+    - shell: bash
+      run: |
+        uv python install --default
+        uv python dir --bin >> "$GITHUB_PATH"
     - id: tools
       uses: actions/cache/restore@v5
       with:
         path: ~/.cache/ashlar/tools
-        key: tools-${{ hashFiles('tools/testkit/src/tools/*.rs', '**/go.sum', '**/*.go') }}
+        key: tools-${{ hashFiles('tools/testkit/src/tools/*.rs', '.python-version', '**/go.sum', '**/*.go') }}
     # There are no restore-keys, because Cargo never deletes old artifacts: a cache that extends another would only grow.
     # The registry includes the unpacked sources, whose modification times some build scripts depend on.
     - id: dependencies

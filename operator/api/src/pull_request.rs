@@ -67,7 +67,7 @@ impl PullRequestSpec {
         }
 
         let prefix: String = repository.chars().take(MAX_PREFIX).collect();
-        let hash = format!("{:x}", Sha256::digest(repository));
+        let hash = hex::encode(Sha256::digest(repository));
         format!("{}-{hash:.12}-{number}", prefix.trim_end_matches(['.', '-']))
     }
 }

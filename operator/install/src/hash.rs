@@ -12,10 +12,13 @@ use std::{
 };
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use digest_io::IoWrapper;
 use sha2::{Digest, Sha256};
 
 /// Bytes per read or write of a package's file. A provider can exceed a gigabyte.
 pub(crate) const BUFFER_SIZE: usize = 128 << 10;
+/// Without a limit, a deep package could use up the file descriptors.
+pub(crate) const MAX_OPEN_DIRECTORIES: usize = 10;
 
 /// A set of hashes in the form `SCHEME:VALUE`.
 pub type Hashes = BTreeSet<String>;
@@ -25,7 +28,10 @@ pub(crate) fn dir_h1(dir: &Path, mut digest: impl FnMut(&Path) -> io::Result<Str
     let root = fs::canonicalize(dir)?;
 
     let mut files = BTreeMap::new();
-    for entry in walkdir::WalkDir::new(&root).min_depth(1) {
+    for entry in walkdir::WalkDir::new(&root)
+        .min_depth(1)
+        .max_open(MAX_OPEN_DIRECTORIES)
+    {
         let entry = entry?;
         if entry.file_type().is_dir() {
             continue;
@@ -93,9 +99,9 @@ pub(crate) fn file_blake3(mut file: &File) -> io::Result<String> {
 }
 
 fn sha256(reader: impl io::Read) -> io::Result<String> {
-    let mut hash = Sha256::new();
+    let mut hash = IoWrapper(Sha256::new());
     io::copy(&mut io::BufReader::with_capacity(BUFFER_SIZE, reader), &mut hash)?;
-    Ok(hex::encode(hash.finalize()))
+    Ok(hex::encode(hash.0.finalize()))
 }
 
 /// Whether `hash` is a well-formed `h1:` or `zh:` hash.

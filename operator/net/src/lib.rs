@@ -1,4 +1,4 @@
-//! URLs, proxy selection and the error type of downloads, which `ashlar-sources` and `ashlar-store` share.
+//! URLs, proxy selection, the cryptography of TLS and the error type of downloads.
 //!
 //! This crate is internal. `ashlar-sources` exports its stable items.
 
@@ -10,3 +10,4 @@
 pub mod address;
 pub mod error;
 pub mod proxy;
+pub mod tls;

@@ -42,7 +42,7 @@ const CONNECTION_TIMEOUT: Duration = Duration::from_secs(300);
 /// number of such responses.
 pub async fn serve(mut listener: impl Listener, router: Router, max_body_bytes: usize) {
     let clients = Clients::new(MAX_BODIES * max_body_bytes);
-    for id in 0.. {
+    for id in 0..=u64::MAX {
         let (stream, _) = listener.accept().await;
         let (client, displaced) = clients.admit(id).await;
 

@@ -5,17 +5,18 @@ use std::{
     io::{self, Seek},
 };
 
+use digest_io::IoWrapper;
 use sha2::{Digest, Sha256};
 
 use crate::error::{Result, storage_error};
 
 /// Returns the hexadecimal hash of a whole file, and rewinds the file.
-pub(crate) fn hash_file<D: Digest + io::Write>(file: &mut File) -> Result<String> {
-    let mut hash = D::new();
+pub(crate) fn hash_file<D: Digest + sha2::digest::Update>(file: &mut File) -> Result<String> {
+    let mut hash = IoWrapper(D::new());
     file.rewind().map_err(storage_error)?;
     io::copy(file, &mut hash).map_err(storage_error)?;
     file.rewind().map_err(storage_error)?;
-    Ok(hex::encode(hash.finalize()))
+    Ok(hex::encode(hash.0.finalize()))
 }
 
 /// Returns the `sha256:` digest of a whole file, and rewinds the file.

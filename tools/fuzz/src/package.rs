@@ -91,7 +91,7 @@ fn measure(directory: &Path, entries: &mut usize, size: &mut u64) -> std::io::Re
 fn with_tar_checksums(input: &[u8]) -> Vec<u8> {
     const SUM: std::ops::Range<usize> = 148..156;
     let mut bytes = input.to_vec();
-    for block in bytes.chunks_exact_mut(512) {
+    for block in bytes.as_chunks_mut::<512>().0 {
         if block.get(257..262) == Some(b"ustar")
             && let Some(field) = block.get_mut(SUM)
         {

@@ -18,6 +18,7 @@ pub(crate) fn serve(
 ) -> Result<String> {
     let identity = rcgen::generate_simple_self_signed(["localhost", "127.0.0.1"].map(String::from))?;
     let key = PrivatePkcs8KeyDer::from(identity.signing_key.serialize_der());
+    #[expect(deprecated, reason = "test servers need no post-quantum key exchange")]
     let tls = ServerConfig::builder_with_provider(rustls::crypto::ring::default_provider().into())
         .with_safe_default_protocol_versions()?
         .with_no_client_auth()

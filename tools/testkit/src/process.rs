@@ -24,10 +24,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(300);
 
 /// How to install the programs that are not in the tool cache.
 const REMEDIES: &[(&str, &str)] = &[
-    (
-        "python3",
-        "install Python 3.10 or newer (Debian: apt-get install python3)",
-    ),
+    ("python3", "install Python 3.15 or newer (python.org/downloads)"),
     ("openssl", "install OpenSSL 3 (Debian: apt-get install openssl)"),
     ("git", "install Git (Debian: apt-get install git)"),
     ("valgrind", "install Valgrind (Debian: apt-get install valgrind)"),

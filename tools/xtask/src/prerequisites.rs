@@ -20,8 +20,8 @@ const COMPILER: Prerequisite = Prerequisite {
 };
 const PYTHON: Prerequisite = Prerequisite {
     program: "python3",
-    minimum: (3, 10),
-    remedy: "install Python 3.10 or newer (Debian: apt-get install python3)",
+    minimum: (3, 15),
+    remedy: "install Python 3.15 or newer (python.org/downloads)",
 };
 const GIT: Prerequisite = Prerequisite {
     program: "git",

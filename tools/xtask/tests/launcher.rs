@@ -31,10 +31,10 @@ fn error_with(name: &str, programs: &[(&str, &str)]) -> io::Result<String> {
 #[test]
 fn every_missing_or_old_program_is_named_with_a_remedy() -> io::Result<()> {
     assert_eq!(
-        error_with("old", &[("python3", "Python 3.9.2")])?,
+        error_with("old", &[("python3", "Python 3.14.2")])?,
         "error: `cargo xtask test` cannot run on this machine:\n  \
          `cc` is not on PATH: install a C compiler (Debian: apt-get install gcc libc6-dev)\n  \
-         `python3` has version 3.9: install Python 3.10 or newer (Debian: apt-get install python3)\n  \
+         `python3` has version 3.14: install Python 3.15 or newer (python.org/downloads)\n  \
          `git` is not on PATH: install Git 2.38 or newer (Debian: apt-get install git)\n"
     );
     Ok(())
@@ -44,7 +44,7 @@ fn every_missing_or_old_program_is_named_with_a_remedy() -> io::Result<()> {
 fn the_build_starts_if_all_programs_are_present() -> io::Result<()> {
     let programs = [
         ("cc", "cc (Debian 12.2.0-14) 12.2.0"),
-        ("python3", "Python 3.10.0"),
+        ("python3", "Python 3.15.0"),
         ("git", "git version 2.39.5"),
     ];
     let error = error_with("complete", &programs)?;

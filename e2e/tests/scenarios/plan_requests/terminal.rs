@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::Namespace;
-use rand::RngCore;
+use rand::Rng;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 

@@ -79,7 +79,7 @@ impl Hold {
             self.since.0.as_second(),
             self.earlier_requests.join(" ")
         );
-        format!("sha256:{:x}", Sha256::digest(identity))
+        format!("sha256:{}", hex::encode(Sha256::digest(identity)))
     }
 }
 

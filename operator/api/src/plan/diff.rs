@@ -215,7 +215,7 @@ fn checksum(parts: &[PlanSpec]) -> String {
             hash.update(field.map_or("", String::as_str));
         }
     }
-    format!("{:x}", hash.finalize())
+    hex::encode(hash.finalize())
 }
 
 #[cfg(test)]
@@ -225,7 +225,7 @@ mod tests {
     fn diff(lines: u32) -> PlanDiff {
         PlanDiff {
             text: (0..lines)
-                .map(|line| format!("é {:x}\n", Sha256::digest(line.to_be_bytes())))
+                .map(|line| format!("é {}\n", hex::encode(Sha256::digest(line.to_be_bytes()))))
                 .collect(),
             json: "{}".to_owned(),
         }

@@ -68,7 +68,7 @@ pub fn default_state_suffix(name: &str) -> String {
         return name.to_owned();
     }
 
-    let hash = format!("{:x}", Sha256::digest(name));
+    let hash = hex::encode(Sha256::digest(name));
     let head: String = name.chars().take(MAX_SUFFIX_PREFIX_CHARS).collect();
     format!("{}-h{hash:.8}", head.trim_end_matches(['-', '.']))
 }

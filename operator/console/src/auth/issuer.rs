@@ -61,7 +61,7 @@ impl Issuer {
             .filter(|url| url.url().scheme() == "https");
 
         // This fails only if a cryptography provider is already installed.
-        drop(rustls::crypto::ring::default_provider().install_default());
+        ashlar_net::tls::install_crypto_provider();
         let mut http = reqwest::Client::builder()
             // Web application firewalls commonly reject requests without this header.
             .user_agent("ashlar")

@@ -43,7 +43,7 @@ const ASSETS: [Asset; 3] = [
 
 /// Part of each asset's URL, so that a browser does not use those of another release.
 pub(super) static VERSION: LazyLock<String> = LazyLock::new(|| {
-    let hash = format!("{:x}", Sha256::digest(ASSETS.map(|asset| asset.content).concat()));
+    let hash = hex::encode(Sha256::digest(ASSETS.map(|asset| asset.content).concat()));
     format!("{hash:.12}")
 });
 

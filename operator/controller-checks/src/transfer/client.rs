@@ -85,7 +85,7 @@ fn retry_period(expires_at: Timestamp, now: Timestamp) -> Duration {
 
 async fn download(ticket: &Ticket, retry_period: Duration) -> anyhow::Result<Vec<u8>> {
     // This fails only if a cryptography provider is already installed.
-    drop(rustls::crypto::ring::default_provider().install_default());
+    ashlar_net::tls::install_crypto_provider();
     let client = Client::builder()
         .no_proxy()
         .redirect(Policy::none())

@@ -65,7 +65,7 @@ impl<T: Send + 'static> Exporter<T> {
     fn start(destination: Destination<T>) -> anyhow::Result<Self> {
         let flag = destination.flag;
         // This fails only if a cryptography provider is already installed.
-        drop(rustls::crypto::ring::default_provider().install_default());
+        ashlar_net::tls::install_crypto_provider();
         let client = Client::builder()
             .user_agent("ashlar")
             .timeout(EXPORT_TIMEOUT)

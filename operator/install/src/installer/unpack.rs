@@ -7,12 +7,12 @@ use std::{
 };
 
 use ashlar_addr::{Provider, Version};
-use walkdir::WalkDir;
+use walkdir::{WalkDir, os::unix::PermissionsExt as _};
 
 use super::{Installer, run_blocking};
 use crate::{
     error::{Result, mirror::MirrorWriteError},
-    hash::Hashes,
+    hash::{Hashes, MAX_OPEN_DIRECTORIES},
     mirror::{provider_dir, record::Record},
     platform::Platform,
 };
@@ -48,7 +48,7 @@ impl Installer {
 
 /// Copies a package, and lets every user read it.
 fn copy_files(source: &Path, target: &Path) -> io::Result<()> {
-    for entry in WalkDir::new(source) {
+    for entry in WalkDir::new(source).max_open(MAX_OPEN_DIRECTORIES) {
         let entry = entry?;
         let copy = target.join(entry.path().strip_prefix(source).map_err(io::Error::other)?);
         if entry.file_type().is_dir() {

@@ -58,7 +58,7 @@ impl UpstreamCache for Operator {
         let decrement = |count: usize| count.checked_sub(1);
         if self
             .corruptions
-            .fetch_update(Ordering::SeqCst, Ordering::SeqCst, decrement)
+            .try_update(Ordering::SeqCst, Ordering::SeqCst, decrement)
             .is_ok()
         {
             content[0] ^= 1;

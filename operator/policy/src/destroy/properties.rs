@@ -2,7 +2,7 @@
 //! either. The rules and the destroy plans are random. `ASHLAR_TEST_SEED` selects other cases.
 
 use ashlar_api::{Approval, PlanPolicySpec};
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 
 use super::*;
 use crate::Rules;

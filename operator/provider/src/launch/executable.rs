@@ -159,8 +159,11 @@ fn elf_loader(file: &File, header: &[u8]) -> Option<String> {
 
     let table = usize::try_from(u64::from_le_bytes(field(header, TABLE_START)?)).ok()?;
     let count = u16::from_le_bytes(field(header, TABLE_LENGTH)?);
-    let mut entries = header.get(table..)?.chunks_exact(ENTRY_BYTES).take(count.into());
-    let entry = entries.find(|entry| entry.starts_with(&PT_INTERP.to_le_bytes()))?;
+    let (entries, _) = header.get(table..)?.as_chunks::<ENTRY_BYTES>();
+    let entry = entries
+        .iter()
+        .take(count.into())
+        .find(|entry| entry.starts_with(&PT_INTERP.to_le_bytes()))?;
 
     let segment = u64::from_le_bytes(field(entry, SEGMENT_START)?);
     let mut name = [0; 256];

@@ -10,7 +10,7 @@ use rcgen::{BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, 
 use rustls::{
     ClientConfig, DigitallySignedStruct, Error as TlsError, SignatureScheme,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
-    crypto::{WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature},
+    crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature},
     pki_types::{
         AlgorithmIdentifier, CertificateDer, InvalidSignature, PrivateKeyDer, ServerName,
         SignatureVerificationAlgorithm, UnixTime, alg_id,
@@ -67,7 +67,7 @@ impl ClientIdentity {
         self,
         server: CertificateDer<'static>,
     ) -> Result<TlsConnector, IdentityError> {
-        let provider = Arc::new(ring::default_provider());
+        let provider = Arc::new(ashlar_net::tls::crypto_provider());
         let verifier = PinnedVerifier {
             server,
             algorithms: provider.signature_verification_algorithms,
@@ -185,7 +185,7 @@ mod tests {
         let (ours, other) = (ClientIdentity::new().unwrap(), ClientIdentity::new().unwrap());
         let verifier = PinnedVerifier {
             server: ours.certificate.clone(),
-            algorithms: ring::default_provider().signature_verification_algorithms,
+            algorithms: ashlar_net::tls::crypto_provider().signature_verification_algorithms,
         };
         let name = ServerName::try_from("localhost").unwrap();
         let now = UnixTime::since_unix_epoch(std::time::Duration::ZERO);

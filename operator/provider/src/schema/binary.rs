@@ -12,6 +12,7 @@ use std::{
     sync::Arc,
 };
 
+use digest_io::IoWrapper;
 use sha2::{Digest, Sha256};
 
 /// A provider's executable.
@@ -34,9 +35,9 @@ pub type FileDigest = Arc<dyn Fn(&Path) -> io::Result<String> + Send + Sync>;
 
 /// A [`FileDigest`] that always reads the file.
 pub(crate) fn read_digest(path: &Path) -> io::Result<String> {
-    let mut hash = Sha256::new();
+    let mut hash = IoWrapper(Sha256::new());
     io::copy(&mut fs::File::open(path)?, &mut hash)?;
-    Ok(hex::encode(hash.finalize()))
+    Ok(hex::encode(hash.0.finalize()))
 }
 
 /// Identifies a binary by its file metadata, which changes whenever the file is written.

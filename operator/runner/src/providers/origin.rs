@@ -27,6 +27,10 @@ pub(crate) struct PackageOrigin {
     opentofu: Option<(Provider, LockEntry)>,
 }
 
+#[expect(
+    clippy::result_large_err,
+    reason = "the installer returns this type, and a failed installation is rare"
+)]
 impl PackageOrigin {
     pub(crate) fn new(
         installer: &Installer,

@@ -4,9 +4,8 @@
 
 use gix_hash::{ObjectId, oid};
 use gix_object::{CommitRefIter, Kind, TagRefIter, TreeRefIter, tree::EntryKind};
-use gix_pack::Bundle;
+use gix_pack::{Bundle, cache::lru::MemoryCappedHashmap};
 
-use super::delta_cache::DeltaCache;
 use crate::{
     context::FetchContext,
     error::{FetchError, Result, quoted},
@@ -16,6 +15,7 @@ use crate::{
 
 /// The maximum length of a chain of annotated tags.
 const MAX_TAG_DEPTH: usize = 10;
+const DELTA_CACHE_BYTES: usize = 8 << 20;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Submodule {
@@ -28,7 +28,8 @@ pub(crate) struct Submodule {
 pub(crate) struct ObjectDatabase<'a> {
     bundles: Vec<Bundle>,
     inflate: gix_zlib::Inflate,
-    deltas: DeltaCache,
+    /// Decoded objects, so that each file in a chain of deltas does not decode the whole chain again.
+    deltas: MemoryCappedHashmap,
     context: &'a FetchContext,
     /// The remaining budget for decoded objects, in bytes.
     remaining: u64,
@@ -39,7 +40,7 @@ impl<'a> ObjectDatabase<'a> {
         Self {
             bundles,
             inflate: gix_zlib::Inflate::default(),
-            deltas: DeltaCache::default(),
+            deltas: MemoryCappedHashmap::new(DELTA_CACHE_BYTES),
             context,
             remaining: context.http.limits.unpacked_bytes,
         }
@@ -96,12 +97,16 @@ impl<'a> ObjectDatabase<'a> {
 
     /// Finds the only commit whose ID starts with `prefix`.
     pub(crate) fn find_commit_by_prefix(&mut self, prefix: &str) -> Result<ObjectId> {
-        let candidates: Vec<ObjectId> = self
-            .bundles
-            .iter()
-            .flat_map(|bundle| bundle.index.iter().map(|entry| entry.oid))
-            .filter(|id| id.to_string().starts_with(prefix))
-            .collect();
+        let mut candidates = Vec::new();
+        for entry in self.bundles.iter().flat_map(|bundle| bundle.index.iter()) {
+            let entry = entry.map_err(|error| {
+                FetchError::refused(format!("The index of the git download is corrupt: {error}."))
+            })?;
+            if entry.oid.to_string().starts_with(prefix) {
+                candidates.push(entry.oid);
+            }
+        }
+
         let mut commits = Vec::new();
         for id in candidates {
             let (kind, _) = self.find(&id)?;

@@ -12,12 +12,11 @@
 //! | `monitor` | Enforces the size and time limits on those transports |
 //! | `github_token` | Obtains a token for a GitHub App |
 //! | `command` | Runs the `git` command |
-//! | `checkout`, `delta_cache` | Write a commit's files from the downloaded packs |
+//! | `checkout` | Write a commit's files from the downloaded packs |
 
 mod checkout;
 pub(crate) mod client;
 mod command;
-mod delta_cache;
 mod github_token;
 mod http;
 mod monitor;

@@ -66,7 +66,7 @@ impl TransferMonitor {
     /// Counts received bytes, and fails if they exceed the limit.
     pub(crate) fn count(&self, count: u64) -> io::Result<()> {
         let subtract = |remaining: u64| remaining.checked_sub(count);
-        let remaining = self.remaining.fetch_update(Relaxed, Relaxed, subtract);
+        let remaining = self.remaining.try_update(Relaxed, Relaxed, subtract);
         if remaining.is_err() {
             return Err(self.fail(FetchError::refused(
                 "The git repository exceeds the download size limit. Use a smaller repository or an \

@@ -12,7 +12,7 @@ use std::{
 use gix_hash::ObjectId;
 use gix_protocol::{
     Handshake, LsRefsCommand,
-    fetch::{self, Arguments, Negotiate, Shallow, Tags, negotiate},
+    fetch::{self, Arguments, Negotiate, Shallow, Tags, UnrequestedShallowUpdates, negotiate},
     handshake::Ref as AdvertisedRef,
     ls_refs::RefPrefixes,
 };
@@ -128,7 +128,7 @@ impl Remote {
                 Ok(true)
             },
             Discard,
-            &interrupt,
+            &|| interrupt.load(Ordering::Relaxed),
             fetch::Context {
                 handshake: &mut self.handshake,
                 transport: &mut self.transport,
@@ -139,7 +139,8 @@ impl Remote {
                 shallow_file: dir.join("shallow"),
                 shallow: &shallow,
                 tags: Tags::None,
-                reject_shallow_remote: false,
+                unrequested_shallow_updates: UnrequestedShallowUpdates::Accept,
+                shared_repository_permissions: Default::default(),
             },
         );
         drop(guard);
@@ -156,12 +157,12 @@ impl Remote {
     }
 }
 
-/// Writes an incoming pack and its index. Indexing decodes every object, which enforces the size limit for one file.
+/// Writes an incoming pack and its index. Indexing decodes every object, which bounds the size of each.
 fn write_pack(
     pack: &mut dyn BufRead,
     dir: &Path,
     monitor: &TransferMonitor,
-    interrupt: &AtomicBool,
+    interrupt: &(dyn Fn() -> bool + Sync),
 ) -> gix_error::Result<Option<gix_pack::Bundle>> {
     use gix_error::ErrorExt;
     let limits = &monitor.limits;
@@ -179,10 +180,13 @@ fn write_pack(
         )))));
     }
 
-    let max_object_bytes = usize::try_from(limits.file_bytes).unwrap_or(usize::MAX);
     let options = gix_pack::bundle::write::Options {
         thread_limit: Some(1),
-        alloc_limit_bytes: Some(max_object_bytes),
+        decode_limits: gix_pack::data::DecodeLimits {
+            max_entry_bytes: Some(limits.file_bytes),
+            // A delta needs room for its base, its instructions and its result.
+            max_decode_workspace_bytes: Some(limits.file_bytes.saturating_mul(3)),
+        },
         ..Default::default()
     };
     let written = gix_pack::Bundle::write_to_directory(
@@ -305,8 +309,9 @@ mod tests {
             let dir = tempfile::tempdir().unwrap();
             let flag = Arc::<AtomicBool>::default();
             let _guard = monitor.start_watchdog(flag.clone());
+            let interrupt = || flag.load(Ordering::Relaxed);
             let result =
-                tokio::task::block_in_place(|| write_pack(&mut &pack[..], dir.path(), &monitor, &flag));
+                tokio::task::block_in_place(|| write_pack(&mut &pack[..], dir.path(), &monitor, &interrupt));
             result
                 .map(|bundle| bundle.is_some())
                 .map_err(|error| monitor.to_fetch_error("r", &error).text)

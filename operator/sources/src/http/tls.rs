@@ -8,7 +8,7 @@ use rustls::{
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
         verify_server_cert_signed_by_trust_anchor, verify_server_name,
     },
-    crypto::{WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature},
+    crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature},
     pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject},
     server::ParsedCertificate,
 };
@@ -52,7 +52,7 @@ impl TrustStore {
     pub(super) fn from_env() -> Self {
         Self {
             authorities: OnceLock::new(),
-            algorithms: ring::default_provider().signature_verification_algorithms,
+            algorithms: ashlar_net::tls::crypto_provider().signature_verification_algorithms,
         }
     }
 
@@ -86,7 +86,7 @@ impl TrustStore {
     }
 
     pub(super) fn client_config(self: Arc<Self>) -> Result<ClientConfig, Error> {
-        let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let config = ClientConfig::builder_with_provider(Arc::new(ashlar_net::tls::crypto_provider()))
             .with_safe_default_protocol_versions()?
             .dangerous()
             .with_custom_certificate_verifier(self)

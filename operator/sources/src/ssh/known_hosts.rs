@@ -1,6 +1,6 @@
 //! Looks up SSH host keys in OpenSSH's `known_hosts` format.
 
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use russh::keys::{
     Algorithm, PublicKey,
     ssh_key::known_hosts::{HostPatterns, KnownHosts, Marker},

@@ -5,6 +5,7 @@
 
 use std::{collections::BTreeMap, fs, io, os::unix::fs::PermissionsExt, path::Path};
 
+use digest_io::IoWrapper;
 use sha2::{Digest, Sha256};
 
 use super::join_path;
@@ -48,9 +49,9 @@ fn collect_files(dir: &Path, prefix: &str, files: &mut BTreeMap<String, FileEntr
         if kind.is_dir() {
             collect_files(&entry.path(), &path, files)?;
         } else if kind.is_file() {
-            let mut hash = Sha256::new();
+            let mut hash = IoWrapper(Sha256::new());
             io::copy(&mut fs::File::open(entry.path())?, &mut hash)?;
-            let digest = hex::encode(hash.finalize());
+            let digest = hex::encode(hash.0.finalize());
             let executable = entry.metadata()?.permissions().mode() & 0o100 != 0;
             files.insert(path, FileEntry { digest, executable });
         } else {

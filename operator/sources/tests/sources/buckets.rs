@@ -3,7 +3,7 @@
 use ashlar_addr::Constraints;
 use ashlar_config::source::ModuleSource;
 use ashlar_sources::{Credentials, FetchErrorKind, Keyring};
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256};
 
 use crate::{

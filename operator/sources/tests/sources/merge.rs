@@ -3,7 +3,7 @@
 use std::fs;
 
 use ashlar_sources::{Content, FetchErrorKind, Limits, Merged, omitted_entries};
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 
 use crate::{
     Fixture, file_map, files, fixture, fixture_with,

@@ -58,7 +58,7 @@ impl Server {
             rcgen::generate_simple_self_signed(["localhost", "origin.test"].map(String::from)).unwrap();
         let pem = generated.cert.pem().into_bytes();
         let key = rustls::pki_types::PrivateKeyDer::try_from(generated.signing_key.serialize_der()).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(ashlar_net::tls::crypto_provider());
         let config = rustls::ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .unwrap()

@@ -6,7 +6,7 @@
 use std::{borrow::Cow, collections::BTreeMap, fmt};
 
 use chacha20poly1305::{
-    KeyInit, XChaCha20Poly1305, XNonce,
+    KeyInit, XChaCha20Poly1305,
     aead::{Aead, Payload},
 };
 use hkdf::Hkdf;
@@ -178,7 +178,7 @@ impl Keyring {
 
         let corrupt = || StoreError::unusable(object, "its encrypted data is truncated or corrupt");
         let (fingerprint, rest) = rest.split_at_checked(FINGERPRINT_BYTES).ok_or_else(corrupt)?;
-        let (nonce, ciphertext) = rest.split_at_checked(NONCE_BYTES).ok_or_else(corrupt)?;
+        let (nonce, ciphertext) = rest.split_first_chunk::<NONCE_BYTES>().ok_or_else(corrupt)?;
         let key = self.keys.values().find(|key| key.fingerprint == fingerprint);
         let key = key.ok_or_else(|| self.missing_key(object))?;
 
@@ -186,7 +186,7 @@ impl Keyring {
             msg: ciphertext,
             aad: &[content as u8],
         };
-        let plaintext = key.cipher().decrypt(XNonce::from_slice(nonce), payload);
+        let plaintext = key.cipher().decrypt(nonce.into(), payload);
         plaintext.map(Cow::Owned).map_err(|_| corrupt())
     }
 

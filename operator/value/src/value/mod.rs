@@ -420,8 +420,8 @@ impl fmt::Debug for Value {
             Data::List(_, items) => write!(f, "list{:?}", &***items),
             Data::Set(_, items) => write!(f, "set{:?}", &***items),
             Data::Tuple(items) => write!(f, "{:?}", &***items),
-            Data::Map(_, entries) => write!(f, "map{:?}", &***entries),
-            Data::Object(entries) => write!(f, "{:?}", &***entries),
+            Data::Map(_, entries) => write!(f, "map{:?}", ***entries),
+            Data::Object(entries) => write!(f, "{:?}", ***entries),
         }
     }
 }

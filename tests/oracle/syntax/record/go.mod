@@ -1,6 +1,6 @@
 module hcljson
 
-go 1.24
+go 1.27.0
 
 require github.com/hashicorp/hcl/v2 v2.24.0
 

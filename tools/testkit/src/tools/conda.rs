@@ -96,15 +96,24 @@ pub(super) const POSTGRES: Packages = Packages {
 pub(super) const NODEJS: Packages = Packages::new(
     "nodejs",
     &[
-        "nodejs==22.22.3",
+        "nodejs==26.10.0",
+        "c-ares==1.34.8",
         "icu==78.3",
+        "libabseil==20260526.0",
+        "libbrotlicommon==1.2.1",
+        "libbrotlidec==1.2.1",
+        "libbrotlienc==1.2.1",
         "libgcc==16.2.0",
+        "libnghttp2==1.68.1",
+        "libsqlite==3.54.1",
         "libstdcxx==16.2.0",
         "libuv==1.52.1",
         "libzlib==1.3.2",
         "openssl==3.6.5",
+        "zstd==1.5.7",
     ],
 );
+/// It only downloads the Go toolchain that builds the tools, which is newer than the one on conda-forge.
 pub(super) const GO: Packages = Packages::new("go", &["go==1.26.3"]);
 pub(super) const NEXTEST: Packages = Packages::new("cargo-nextest", &["cargo-nextest==0.9.132"]);
 pub(super) const GITEA: Packages = Packages::new("gitea", &["gitea==1.25.5"]);

@@ -12,6 +12,8 @@ use super::cache::{self, Key};
 use super::conda;
 use crate::{layout, process};
 
+const TOOLCHAIN: &str = "go1.27.5";
+
 /// Omits symbols and debug information.
 const LINK_FLAGS: &str = "-s -w";
 
@@ -272,7 +274,7 @@ pub(super) fn platform() -> String {
 
 /// A command that runs a program of the pinned Go toolchain, such as `go` or `gofmt`. Installs Go if necessary.
 pub fn command(program: &str) -> Result<Command> {
-    let root = conda::GO.install()?.join("go");
+    let root = toolchain()?;
     let cache = layout::cache()?.join("go");
     let mut command = Command::new(root.join("bin").join(program));
     command
@@ -286,6 +288,24 @@ pub fn command(program: &str) -> Result<Command> {
         // Trades memory for the compiler's CPU time.
         .env("GOGC", "400");
     Ok(command)
+}
+
+/// The `GOROOT` of [`TOOLCHAIN`]. Go downloads it as a module, and verifies it against the checksum database.
+fn toolchain() -> Result<PathBuf> {
+    let modules = cache::entry("go-toolchain", &Key::new(TOOLCHAIN).finish(), |draft| {
+        let mut go = Command::new(conda::GO.install()?.join("go/bin/go"));
+        go.arg("version")
+            .env_remove("GOROOT")
+            .env("GOTOOLCHAIN", TOOLCHAIN)
+            .env("GOPATH", draft)
+            .env("GOMODCACHE", draft)
+            .env("GOFLAGS", "-modcacherw");
+        cache::run_installer("go-toolchain", &mut go)?;
+        process::remove_directory(&draft.join("cache"))
+    })?;
+
+    let platform = platform().replace('_', "-");
+    Ok(modules.join(format!("golang.org/toolchain@v0.0.1-{TOOLCHAIN}.{platform}")))
 }
 
 /// A `go vet` command for each module that has its own code. With the flags of the build, it reuses the compiled packages.
@@ -305,7 +325,7 @@ pub fn vet_commands() -> Result<Vec<Command>> {
 /// Builds a module if necessary, and returns its cache entry.
 pub(super) fn build(module: &Module) -> Result<PathBuf> {
     let directory = layout::root().join(module.directory);
-    let mut recipe = format!("{} {LINK_FLAGS} {:?}", platform(), module.flags);
+    let mut recipe = format!("{TOOLCHAIN} {} {LINK_FLAGS} {:?}", platform(), module.flags);
     for program in module.programs {
         for file in program.place.files() {
             recipe += &format!("\n{} {}", program.package, file.display());

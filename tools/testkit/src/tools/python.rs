@@ -9,20 +9,24 @@ use super::cache::{self, Key};
 use crate::{layout, process};
 
 /// A mock of the AWS API.
-pub(super) const MOTO: &str = "moto[server]==5.2.5";
+pub(super) const MOTO: &str = "moto[server]==5.2.7";
 /// A type checker.
 pub(super) const MYPY: &str = "mypy==2.5.0";
 /// An installer for conda packages.
-pub(super) const RATTLER: &str = "py-rattler==0.30.0";
+pub(super) const RATTLER: &str = "py-rattler==0.30.2";
 
-const PIP_URL: &str = "https://files.pythonhosted.org/packages/44/3c/d717024885424591d5376220b5e836c2d5293ce2011523c9de23ff7bf068/pip-25.3-py3-none-any.whl";
-const PIP_SHA256: &str = "9655943313a94722b7774661c21049070f6bbb0a1516bf02f7c8d5d9201514cd";
+const PIP_URL: &str = "https://files.pythonhosted.org/packages/81/58/267b69da183283de67d6f1567dca30b7725f556a5a96451a096e426097e4/pip-26.3.1-py3-none-any.whl";
+const PIP_SHA256: &str = "5a08f47025d7d2502ca1434017098ba9ad26ab253cbfde8065aa4accc0d22afb";
 
 /// Installs `requirements` into the cache entry `name` and returns it, for use as `PYTHONPATH`.
 ///
 /// The entry is not a virtual environment, because that would record its path and could not be renamed.
 pub(super) fn install(name: &str, requirements: &[&str]) -> Result<PathBuf> {
-    cache::entry(name, &Key::new(&requirements.join(" ")).finish(), |draft| {
+    // Compiled modules work with only one version of Python.
+    let mut key = Key::new(&requirements.join(" "));
+    key.file(&layout::root().join(".python-version"))?;
+
+    cache::entry(name, &key.finish(), |draft| {
         let mut pip = pip()?;
         pip.args(["install", "--disable-pip-version-check", "--no-cache-dir"]);
         pip.args(["--no-compile", "--target"])

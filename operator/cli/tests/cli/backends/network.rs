@@ -38,16 +38,15 @@ impl Network {
 
     async fn serve(self, listener: TcpListener, key: String) {
         let certificate = CertificateDer::from_pem_file(env::var("SSL_CERT_FILE").unwrap()).unwrap();
-        let config =
-            rustls::ServerConfig::builder_with_provider(rustls::crypto::ring::default_provider().into())
-                .with_safe_default_protocol_versions()
-                .unwrap()
-                .with_no_client_auth()
-                .with_single_cert(
-                    vec![certificate],
-                    PrivateKeyDer::from_pem_slice(key.as_bytes()).unwrap(),
-                )
-                .unwrap();
+        let config = rustls::ServerConfig::builder_with_provider(ashlar_net::tls::crypto_provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(
+                vec![certificate],
+                PrivateKeyDer::from_pem_slice(key.as_bytes()).unwrap(),
+            )
+            .unwrap();
         let tls = TlsAcceptor::from(Arc::new(config));
         listener.set_nonblocking(true).unwrap();
         let listener = tokio::net::TcpListener::from_std(listener).unwrap();

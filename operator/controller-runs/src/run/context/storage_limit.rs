@@ -3,10 +3,12 @@
 //! The kubelet does not prevent a Pod from exceeding such a limit. It evicts the Pod up to a minute later, which can be in
 //! the middle of a change.
 
-use std::{os::unix::fs::MetadataExt, path::PathBuf};
+use std::path::PathBuf;
 
-use walkdir::WalkDir;
+use walkdir::{WalkDir, os::unix::MetadataExt};
 
+/// Without a limit, a deep tree could use up the file descriptors.
+const MAX_OPEN_DIRECTORIES: usize = 10;
 const MEBIBYTE: u64 = 1 << 20;
 /// Space for the container's log, and for the files that providers write during the apply.
 const RESERVE: u64 = 16 * MEBIBYTE;
@@ -56,7 +58,8 @@ impl StorageLimit {
 
     /// The space that the files occupy on the disk, which is what the kubelet measures.
     fn used(&self) -> u64 {
-        let entries = self.directories.iter().flat_map(WalkDir::new).flatten();
+        let walk = |directory| WalkDir::new(directory).max_open(MAX_OPEN_DIRECTORIES);
+        let entries = self.directories.iter().flat_map(walk).flatten();
         let mut files = entries.filter_map(|entry| entry.metadata().ok()).peekable();
         let device = files.peek().map(MetadataExt::dev);
 

@@ -22,7 +22,7 @@ use std::{
 use ashlar_addr::{ConfigResource, DeposedKey, Mode as ResourceMode, ResourceInstance, Target};
 use ashlar_state::Object;
 use ashlar_value::Value;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use serde_json::{Value as Json, json};
 use sha2::{Digest, Sha256};
 
@@ -90,7 +90,7 @@ pub fn keyed_hash(key: &[u8], value: &Value) -> String {
 
 /// A keyed hash of bytes, 64 hex digits.
 pub fn keyed_bytes(key: &[u8], bytes: &[u8]) -> String {
-    match <Hmac<Sha256> as Mac>::new_from_slice(key) {
+    match <Hmac<Sha256> as KeyInit>::new_from_slice(key) {
         Ok(mut mac) => {
             mac.update(bytes);
             hex::encode(mac.finalize().into_bytes())

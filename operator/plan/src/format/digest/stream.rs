@@ -13,6 +13,7 @@ use std::{
 
 use ashlar_addr::ConfigResource;
 use ashlar_value::Value;
+use digest_io::IoWrapper;
 use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, value::RawValue};
 use sha2::{Digest, Sha256};
@@ -63,10 +64,10 @@ pub(super) fn hash(plan: &Plan, key: &[u8], document: Json) -> [u8; 32] {
         members.extend(others.into_iter().map(|(name, json)| (name, Member::Json(json))));
     }
 
-    let mut hasher = Sha256::new();
+    let mut hasher = IoWrapper(Sha256::new());
     // Neither a hasher nor these types can fail. The buffer is flushed when it is dropped.
     let _ = serde_json::to_writer(BufWriter::new(&mut hasher), &members);
-    hasher.finalize().into()
+    hasher.0.finalize().into()
 }
 
 /// A change in the hashed document. The fields must remain in alphabetical order.

@@ -129,7 +129,7 @@ async fn start_and_serve(script: Arc<Script>) {
             std::process::exit(99);
         }
     }
-    let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+    let config = ServerConfig::builder_with_provider(Arc::new(ashlar_net::tls::crypto_provider()))
         .with_safe_default_protocol_versions()
         .unwrap()
         .with_no_client_auth()

@@ -120,10 +120,10 @@ pub(super) fn decrypt_compressed(
 
     let wrapped = hex::decode(&envelope.key).map_err(|_| EnvelopeError::Corrupt)?;
     let (nonce, wrapped) = wrapped
-        .split_at_checked(NONCE_BYTES)
+        .split_first_chunk::<NONCE_BYTES>()
         .ok_or(EnvelopeError::Corrupt)?;
     let aad = associated_data(binding, None);
-    let plan_key = decrypt_one(&keys.wrap, XNonce::from_slice(nonce), wrapped, &aad)?;
+    let plan_key = decrypt_one(&keys.wrap, nonce.into(), wrapped, &aad)?;
 
     if pieces.len() != envelope.pieces {
         return Err(EnvelopeError::Corrupt);
@@ -164,14 +164,8 @@ impl WorkspaceKeys {
 
     /// Reverses [`Self::encrypt`]. Returns `None` if the message was modified, or is for another Workspace or purpose.
     pub fn decrypt(&self, purpose: &str, encrypted: &[u8]) -> Option<Vec<u8>> {
-        let (nonce, ciphertext) = encrypted.split_at_checked(NONCE_BYTES)?;
-        decrypt_one(
-            &self.wrap,
-            XNonce::from_slice(nonce),
-            ciphertext,
-            &message_data(purpose),
-        )
-        .ok()
+        let (nonce, ciphertext) = encrypted.split_first_chunk::<NONCE_BYTES>()?;
+        decrypt_one(&self.wrap, nonce.into(), ciphertext, &message_data(purpose)).ok()
     }
 }
 

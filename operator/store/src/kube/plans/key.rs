@@ -8,7 +8,7 @@ use std::fmt;
 use ::kube::{Api, Client};
 use ashlar_diag::Diags;
 use hkdf::Hkdf;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use k8s_openapi::api::core::v1::Secret;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;

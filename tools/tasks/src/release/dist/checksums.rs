@@ -5,6 +5,7 @@ use std::io;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use digest_io::IoWrapper;
 use sha2::{Digest as _, Sha256};
 
 /// Writes the checksums of `files` to `list`. All names are relative to `directory`.
@@ -34,11 +35,11 @@ pub(crate) fn verify(directory: &Path, list: &str) -> Result<Vec<String>> {
 }
 
 pub(crate) fn digest(file: &Path) -> Result<String> {
-    let mut hasher = Sha256::new();
+    let mut hasher = IoWrapper(Sha256::new());
     File::open(file)
         .and_then(|mut content| io::copy(&mut content, &mut hasher))
         .with_context(|| format!("cannot read {}", file.display()))?;
-    Ok(hex::encode(hasher.finalize()))
+    Ok(hex::encode(hasher.0.finalize()))
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use std::{
 
 use ashlar_api::{CheckPhase, PullRequestState};
 use ashlar_githost::{Request, StatusState};
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 
 use super::{
     executor::{Effect, Mishap},

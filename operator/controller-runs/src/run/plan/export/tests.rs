@@ -16,7 +16,7 @@ use ashlar_value::{
     json::{decode, decode_implied},
     schema::{Attribute, AttributeType, Block, NestedBlock, Nesting, ProviderSchema, Schema},
 };
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 
 use super::*;
 use crate::run::plan::{

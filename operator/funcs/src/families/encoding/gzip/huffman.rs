@@ -46,9 +46,9 @@ pub(super) fn lengths(weights: &[u32], limit: usize) -> Vec<usize> {
         let pairs = denominations
             .last()
             .into_iter()
-            .flat_map(|smaller| smaller.chunks_exact(2));
+            .flat_map(|smaller| smaller.as_chunks::<2>().0);
         let mut coins = symbols.clone();
-        coins.extend(pairs.map(|pair| (pair[0].0 + pair[1].0, Coin::Package)));
+        coins.extend(pairs.map(|[first, second]| (first.0 + second.0, Coin::Package)));
         coins.sort_unstable();
         denominations.push(coins);
     }
