@@ -4,10 +4,12 @@
 #   docker build --target shell .   adds bash and BusyBox, for local-exec and the external provider
 #
 # `--build-arg PROVIDERS='hashicorp/aws@6.0.0 hashicorp/random'` adds those providers to either image, in /providers.
-#
-# `cargo xtask e2e node` builds both from this file, with local files in place of the stages `build` and `system`.
+# RUST_IMAGE and SYSTEM_IMAGE select copies of the base images, for example in a private registry.
 
-FROM docker.io/library/rust:1.100-slim-bookworm AS build
+ARG RUST_IMAGE=docker.io/library/rust:1.100.1-slim-bookworm
+ARG SYSTEM_IMAGE=docker.io/library/debian:bookworm-slim
+
+FROM $RUST_IMAGE AS build
 ARG TARGETARCH
 # The commit for `ashlar --version`, if the context has no .git directory.
 ARG ASHLAR_COMMIT
@@ -24,9 +26,9 @@ RUN --mount=type=cache,id=ashlar-registry,target=/usr/local/cargo/registry,shari
        cargo build --release --locked --package ashlar-cli --target "$target" \
     && cp "target/$target/release/ashlar" /ashlar \
     && cp LICENSE /LICENSE \
-    && cargo xtask notices > /THIRD-PARTY-NOTICES
+    && cargo run --locked --package ashlar-notices > /THIRD-PARTY-NOTICES
 
-FROM docker.io/library/debian:bookworm-slim AS system
+FROM $SYSTEM_IMAGE AS system
 RUN apt-get update && apt-get install --yes --no-install-recommends busybox-static ca-certificates tzdata
 
 FROM scratch AS runtime

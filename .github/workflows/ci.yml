@@ -50,3 +50,18 @@ jobs:
         with:
           name: logs
           path: target/logs
+
+  plugin:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, windows-2025]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      # The paths of some test fixtures exceed the default limit on Windows.
+      - run: git config --global core.longpaths true
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: cargo clippy --locked --package ashlar-plugin -- --deny warnings

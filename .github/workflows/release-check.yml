@@ -65,7 +65,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
-      - run: .ci/install-packages
+      - run: .ci/install-packages --platforms
       - uses: actions/download-artifact@v8
         with:
           name: release-check

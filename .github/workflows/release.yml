@@ -72,8 +72,37 @@ jobs:
           path: target/publish
           if-no-files-found: error
 
+  plugin:
+    needs: check
+    strategy:
+      matrix:
+        include:
+          # As for the archive, Debian 12 has an older glibc than the runner.
+          - {runner: ubuntu-24.04, target: x86_64-unknown-linux-gnu, container: "rust:1.100-bookworm"}
+          - {runner: ubuntu-24.04-arm, target: aarch64-unknown-linux-gnu, container: "rust:1.100-bookworm"}
+          - {runner: macos-15, target: x86_64-apple-darwin}
+          - {runner: macos-15, target: aarch64-apple-darwin}
+          - {runner: ubuntu-24.04, target: x86_64-pc-windows-gnu, packages: gcc-mingw-w64-x86-64-win32}
+    runs-on: ${{ matrix.runner }}
+    container: ${{ matrix.container }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - if: matrix.packages
+        run: sudo apt-get update && sudo apt-get install --yes ${{ matrix.packages }}
+      - run: rustup target add ${{ matrix.target }}
+      - run: cargo build --release --locked --package ashlar-plugin --target ${{ matrix.target }} --target-dir target/publish/plugins
+      # The artifact's paths start at the first wildcard.
+      - uses: actions/upload-artifact@v7
+        with:
+          name: build-plugin-${{ matrix.target }}
+          path: target/publish/*/${{ matrix.target }}/release/kubectl-ashlar*
+          if-no-files-found: error
+
   push:
-    needs: [test, release-check, archive, images]
+    needs: [test, release-check, archive, images, plugin]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -98,6 +127,7 @@ jobs:
           path: |
             target/publish
             !target/publish/image-*
+            !target/publish/plugins
           if-no-files-found: error
 
   github:

@@ -9,6 +9,7 @@ mod gitops;
 mod integrations;
 mod monitoring;
 mod network;
+mod node_test;
 mod provider_cache;
 mod reference;
 

@@ -4,7 +4,7 @@ use anyhow::Result;
 use serde_json::json;
 
 use crate::environment::publish;
-use crate::installation::Installation;
+use crate::installation::{Installation, helm};
 use crate::workspace::Workspace;
 
 /// Asks a Go provider, which embeds no time zones.
@@ -41,6 +41,7 @@ fn default_image_runs_with_an_arbitrary_uid() -> Result<()> {
         1_000_680_000
     );
     check_user_and_time_zones()?;
+    helm("test ashlar", &[])?;
 
     let workspace = Workspace::quickstart()?;
     workspace.apply(&workspace.pending_plan()?)

@@ -95,6 +95,7 @@ impl Installation {
 
     fn uninstall(&self) -> Result<()> {
         helm("uninstall ashlar --ignore-not-found", &[])?;
+        kubectl("-n ashlar-system delete pod ashlar-test-operator --ignore-not-found")?;
         wait_for("the Pods to stop", || Ok(self.pods()?.is_empty().then_some(())))?;
         for name in kubectl("get workspaces --output=name")?.lines() {
             kubectl(&format!(
@@ -153,10 +154,15 @@ fn enforce_pod_security() -> Result<()> {
 }
 
 pub(crate) fn helm(line: &str, values: &[&str]) -> Result<()> {
+    let values = values.iter().flat_map(|value| ["--set", value]);
+    process::output(helm_command(line)?.args(values)).map(drop)
+}
+
+pub(crate) fn helm_command(line: &str) -> Result<Command> {
     let mut helm = Command::new(variable("ASHLAR_HELM")?);
     helm.args(line.split(' '))
         .arg("--namespace=ashlar-system")
         .env("GOGC", "400")
         .current_dir(layout::root());
-    process::output(helm.args(values.iter().flat_map(|value| ["--set", value]))).map(drop)
+    Ok(helm)
 }

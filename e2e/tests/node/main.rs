@@ -18,5 +18,7 @@ mod outage;
 mod production;
 mod providers;
 mod rollout;
+mod tutorial;
 mod uninstall;
+mod unsuitable;
 mod workspace;

@@ -2,12 +2,12 @@
 
 use std::{ffi::OsString, process::ExitCode};
 
+use ashlar_command::runtime::{self, Role};
 use clap::{CommandFactory, FromArgMatches};
 
 use crate::{
     args::{Arguments, Cli, Command, normalize_flags},
-    commands, log, plugin,
-    runtime::{self, Role},
+    commands, log,
     ui::{AlreadyReported, Printer},
 };
 
@@ -18,9 +18,9 @@ const CANNOT_EXECUTE: u8 = 126;
 pub fn main(arguments: Vec<OsString>) -> ExitCode {
     if arguments
         .first()
-        .is_some_and(|program| plugin::is_plugin(program))
+        .is_some_and(|program| ashlar_plugin::is_plugin(program))
     {
-        return plugin::start(arguments);
+        return ashlar_plugin::main(arguments);
     }
 
     // This must precede the first thread, because the process sandboxes itself and then executes a provider.
@@ -45,7 +45,13 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
         _ => Role::Command,
     };
 
-    match runtime::block_on(role, printer, commands::run(cli.command, &printer)).flatten() {
+    match runtime::block_on(
+        role,
+        move |text| printer.error(text),
+        commands::run(cli.command, &printer),
+    )
+    .flatten()
+    {
         Ok(code) => code,
         Err(error) if error.is::<AlreadyReported>() => ExitCode::FAILURE,
         Err(error) => {

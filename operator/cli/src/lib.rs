@@ -2,14 +2,11 @@
 //!
 //! [`main`] is the only public item. Each module imports only those below it:
 //!
-//! - `entry` parses the arguments, and `log` configures logging.
-//! - `plugin` is `kubectl ashlar`, which runs instead if the program is named `kubectl-ashlar`.
-//! - `runtime` runs a command on Tokio, and ends the process if it cannot create the threads that it needs.
+//! - `entry` parses the arguments, and `log` configures logging. If the program is named `kubectl-ashlar`, it runs the plugin.
 //! - `commands` implements the `ashlar` commands.
 //! - `state_store` reads, locks and edits a state in a file or a Secret.
 //! - `local` prepares a directory for `ashlar_runner`: variables, downloads, the backend and the state lock.
 //! - `ui` prints results, diagnostics and progress, as text or as JSON.
-//! - `manifest` reads and validates Kubernetes manifests.
 //! - `args` defines the commands and their options.
 //!
 //! Invariants:
@@ -22,11 +19,8 @@ mod commands;
 mod entry;
 mod local;
 mod log;
-mod manifest;
-mod plugin;
 #[cfg(test)]
 mod reference;
-mod runtime;
 mod state_store;
 mod ui;
 

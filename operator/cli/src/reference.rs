@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use clap::{Arg, Command, CommandFactory, builder::StyledStr};
 
-use crate::{args, plugin};
+use crate::args;
 
 const INTRODUCTION: &str = "\
 # CLI reference
@@ -119,11 +119,7 @@ fn reference_page_is_current() {
 
 #[test]
 fn plugin_reference_is_current() {
-    check_page(
-        plugin::args::Cli::command(),
-        PLUGIN_INTRODUCTION,
-        "kubectl-plugin.md",
-    );
+    check_page(ashlar_plugin::command(), PLUGIN_INTRODUCTION, "kubectl-plugin.md");
 }
 
 fn check_page(mut root: Command, introduction: &str, file: &str) {

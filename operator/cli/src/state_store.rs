@@ -7,6 +7,7 @@
 use std::{path::Path, time::Duration};
 
 use anyhow::{Context, bail};
+use ashlar_command::interrupts::defer_interrupt;
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_port::RunStore;
 use ashlar_state::{State, same_content};
@@ -22,7 +23,6 @@ use crate::{
     local::{
         backend::{BackendRecord, Scope},
         encryption::{self, Writes},
-        signals::defer_interrupt,
         workspace,
     },
     ui::Printer,
@@ -175,7 +175,7 @@ async fn open_in_cluster(
     });
 
     let info = LockInfo::here(operation).expiring();
-    let attempt = acquire_for_cli(client, slot, info, defer_interrupt(printer)).await;
+    let attempt = acquire_for_cli(client, slot, info, defer_interrupt(printer.notes())).await;
     notice.abort();
 
     let lock = match attempt? {

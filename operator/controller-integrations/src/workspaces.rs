@@ -9,10 +9,8 @@ use std::{
 
 use ashlar_api::Workspace;
 use ashlar_clock::Instant;
-use ashlar_controller_reconciler::cluster::{
-    requests::{custom, outline},
-    watches::index::ObjectKey,
-};
+use ashlar_controller_reconciler::cluster::{requests::custom, watches::index::ObjectKey};
+use ashlar_ownership::outline;
 use kube::{ResourceExt, api::ListParams};
 
 use crate::task::Task;

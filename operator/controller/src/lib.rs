@@ -11,12 +11,9 @@ mod manager;
 mod manifest;
 
 pub use ashlar_controller_reconciler::{
-    cluster::{
-        inputs::service_accounts::ServiceAccountMode,
-        state_users::{StateUsers, state_slot},
-    },
-    resolve::execution::JobMode,
+    cluster::inputs::service_accounts::ServiceAccountMode, resolve::execution::JobMode,
 };
+pub use ashlar_ownership::state_users::{StateUsers, state_slot};
 pub use manager::{
     args::{LogFormat, OperatorArgs},
     checks::{FetchPlanArgs, fetch_plan},

@@ -31,6 +31,7 @@
 
 mod backends;
 mod compat;
+mod credential_names;
 mod hcp;
 mod host;
 mod messages;
@@ -46,6 +47,7 @@ mod store;
 pub use backends::{AccessKey, AssumeRole, HttpBackend, S3Backend, SecretString, WebIdentityToken};
 #[doc(hidden)]
 pub use compat::*;
+pub use credential_names::is_credential_variable;
 pub use hcp::{HCP_HOSTNAME, HcpBackend, HcpWorkspaces, token_host, token_variable};
 pub use host::HostServices;
 pub use messages::{
@@ -59,6 +61,6 @@ pub use progress::{ActionInvocation, Activity, DisplayId, Event, NoProgress, Pro
 pub use provider::{OutputSink, Provider, Providers};
 pub use provisioner::{ProvisionRequest, Provisioners};
 pub use remote_state::{BackendLocation, ClusterAccess, RemoteStateLocation, RemoteStateReader};
-pub use spawn::{PID_LIMIT_HINT, explain_spawn_error};
+pub use spawn::{PID_LIMIT_HINT, THREAD_STACK, explain_spawn_error};
 pub use stop::StopFlag;
 pub use store::{DeposedKeyChange, Intent, Outcome, Record, RunStore, StateEncoder, Subject};

@@ -2,6 +2,10 @@
 
 use std::io;
 
+/// The stack size of a thread that runs plans and applies, in bytes. In an unoptimized build, the deepest expression that
+/// the parser accepts needs nearly all of Tokio's default of 2 MiB.
+pub const THREAD_STACK: usize = 8 << 20;
+
 /// The likely cause and the remedy if a thread or process cannot be created.
 pub const PID_LIMIT_HINT: &str = "The likely cause is the limit on processes and threads. Raise the PID limit \
     (`ulimit -u`, the container's `pids.max` or the kubelet's `podPidsLimit`), or stop other processes";

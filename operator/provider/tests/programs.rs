@@ -11,6 +11,8 @@ mod descendants;
 mod directories;
 #[path = "programs/exec_errors.rs"]
 mod exec_errors;
+#[path = "programs/kernel.rs"]
+mod kernel;
 #[path = "programs/sandbox.rs"]
 mod sandbox;
 #[path = "setup/unused_host.rs"]
@@ -26,7 +28,7 @@ use std::{
 
 use ashlar_provider::{LaunchOptions, Launcher, ProcessLimits, Program, ProgramOutcome};
 
-use directories::TestDirectories;
+use directories::{FULL_LANDLOCK, TestDirectories, landlock_abi, sandbox_mode};
 
 /// Ends a test that is stuck. It is not a measure of speed.
 const DEADLINE: Duration = Duration::from_secs(120);
@@ -75,6 +77,7 @@ impl Fixture {
     /// Runs a program, and returns its output and outcome.
     async fn run(&self, binary: &Path, arguments: &[&str]) -> (String, ProgramOutcome) {
         let options = LaunchOptions {
+            fence: sandbox_mode(FULL_LANDLOCK),
             bounds: self.bounds,
             working_folder: self.path("module"),
             readable: vec![self.path("module")],
@@ -97,7 +100,11 @@ impl Fixture {
         };
         let run = program.run(&options, |bytes| output.extend_from_slice(bytes), stop);
         let outcome = tokio::time::timeout(DEADLINE, run).await.unwrap().unwrap();
-        (String::from_utf8(output).unwrap(), outcome)
+        let output = String::from_utf8(output).unwrap();
+        let is_expected_warning =
+            |line: &str| landlock_abi() == 0 && line.contains("Landlock is unavailable");
+        let lines = output.split_inclusive('\n');
+        (lines.filter(|line| !is_expected_warning(line)).collect(), outcome)
     }
 
     async fn shell(&self, command: &str) -> (String, ProgramOutcome) {
@@ -232,14 +239,15 @@ async fn program_cannot_modify_other_processes() {
     let fixture = Fixture::new();
     let bystander = Bystander::new();
     let (pid, before) = (bystander.0.id().to_string(), bystander.snapshot());
-    for command in [
+    let commands = [
         "prlimit --nofile=20:20 --pid",
         "renice -n 5 -p",
         "ionice -c 3 -p",
         "chrt --batch -p 0",
         "taskset -p 1",
-        "kill -9",
-    ] {
+    ];
+    let kill = (landlock_abi() >= FULL_LANDLOCK).then_some("kill -9");
+    for command in commands.into_iter().chain(kill) {
         for process in [pid.as_str(), "$PPID"] {
             let (output, outcome) = fixture.shell(&format!("{command} {process}")).await;
             assert!(

@@ -60,6 +60,7 @@ pub use ashlar_apply::{
     Counts, GracePeriods, Persistence, Preflight, Reading, RepeatedBlocks, repeated_blocks,
 };
 pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
+pub use ashlar_port::{THREAD_STACK, is_credential_variable};
 pub use ashlar_sources::{BackendClient, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use commands::{
     apply::{
@@ -85,7 +86,7 @@ pub use filesystem::{
 };
 pub use host::SystemHost;
 pub use limits::{
-    EvaluationSettings, LargePlanPermit, Preemptible, THREAD_STACK, admit_large_apply, make_preemptible,
+    EvaluationSettings, LargePlanPermit, Preemptible, admit_large_apply, make_preemptible,
     with_evaluation_limits,
 };
 pub use modules::{
@@ -95,8 +96,8 @@ pub use modules::{
 pub use provider_functions::ProviderFunctions;
 pub use providers::locked_versions;
 pub use redaction::{
-    are_in_public_keys, credential_fields, is_credential_variable, is_secret_name, is_setting, json_fields,
-    public_key_lines, secret_forms,
+    are_in_public_keys, credential_fields, is_secret_name, is_setting, json_fields, public_key_lines,
+    secret_forms,
 };
 pub use remote_state::BackendAccess;
 pub use settings::{AllowedProviders, CredentialFiles, ProviderReuse, Settings};

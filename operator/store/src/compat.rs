@@ -1,25 +1,30 @@
 //! Former names of released exports. The public modules re-export the former names of their own items.
 
+#[cfg(unix)]
 use std::path::{Path, PathBuf};
 
 use ashlar_diag::Diags;
-use ashlar_port::{Intent, Record};
+use ashlar_port::Intent;
 
 #[doc(hidden)]
 pub use crate::PulledState as Pulled;
-use crate::{file, kube};
+#[cfg(unix)]
+use crate::file;
+use crate::kube;
 
+#[cfg(unix)]
 #[doc(hidden)]
 impl file::FileStore {
     pub async fn keep_backup(&self) -> Result<(), Diags> {
         self.use_timestamped_backup().await
     }
 
-    pub async fn settle(&self, records: Vec<Record>) -> Result<(), Diags> {
+    pub async fn settle(&self, records: Vec<ashlar_port::Record>) -> Result<(), Diags> {
         self.record_resolutions(records).await
     }
 }
 
+#[cfg(unix)]
 #[doc(hidden)]
 impl file::Workspaces {
     pub fn within(self, path: Option<&Path>, workspace_dir: Option<&Path>) -> Self {

@@ -22,17 +22,19 @@
 //!
 //! | Module | Contents |
 //! |---|---|
-//! | [`mod@file`] | The store for local files |
+//! | [`mod@file`] | The store for local files, which exists only on Unix |
 //! | [`kube`] | The store for Secrets and Leases |
 //! | `recovery` | Replays a journal over a state, for both stores |
 //! | `lock_info` | Describes the holder of a lock, for both stores |
 //! | `compat` | Former names of released exports |
 
 mod compat;
+#[cfg(unix)]
 pub mod file;
 pub mod kube;
 mod lock_info;
 mod recovery;
+mod workspace_name;
 
 #[doc(hidden)]
 pub use compat::*;

@@ -79,11 +79,11 @@ impl LockInfo {
 
 /// Returns `user@host`. The user is empty if the environment does not name one.
 fn who() -> String {
-    let user = std::env::var("USER")
-        .or_else(|_| std::env::var("LOGNAME"))
-        .unwrap_or_default();
-    let host = rustix::system::uname().nodename().to_string_lossy().into_owned();
-    format!("{user}@{host}")
+    let user = ["USER", "LOGNAME", "USERNAME"]
+        .iter()
+        .find_map(|name| std::env::var(name).ok());
+    let host = hostname::get().unwrap_or_default();
+    format!("{}@{}", user.unwrap_or_default(), host.display())
 }
 
 impl fmt::Display for LockInfo {

@@ -4,7 +4,7 @@
 //! changes that were not saved. An intent without an outcome is an *uncertain change*.
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{Intent, Record, StateEncoder, Subject};
+use ashlar_port::{Intent, Record, Subject};
 use ashlar_state::{Journal, State, replay, uncertain_changes};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -101,7 +101,11 @@ pub(crate) fn digest(bytes: &[u8]) -> String {
 }
 
 /// Like [`digest`], for a state file that is passed on to `sink` in pieces.
-pub(crate) fn digest_streamed(encode: StateEncoder, mut sink: impl FnMut(&[u8])) -> Result<String, Diags> {
+#[cfg(unix)]
+pub(crate) fn digest_streamed(
+    encode: ashlar_port::StateEncoder,
+    mut sink: impl FnMut(&[u8]),
+) -> Result<String, Diags> {
     let mut hasher = Sha256::new();
     encode(&mut |piece: &[u8]| {
         hasher.update(piece);

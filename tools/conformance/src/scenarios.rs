@@ -61,9 +61,8 @@ where
         .into_iter()
         .filter(|(id, _)| report.is_selected(id))
         .collect();
-    let tools = ashlar_testkit::tools::build(&[ashlar_testkit::tools::Group::Providers])?;
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
-    let settings = settings(tools.path("ASHLAR_PLUGIN_MIRROR")?, scratch.path())?;
+    let settings = settings(&provider_mirror()?, scratch.path())?;
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .thread_stack_size(ashlar_runner::THREAD_STACK)
         .enable_all()
@@ -74,6 +73,16 @@ where
         report.case(&group, &id, outcome);
     }
     Ok(())
+}
+
+/// The mirror that `cargo xtask` has named, or else one that is installed now.
+fn provider_mirror() -> anyhow::Result<PathBuf> {
+    const VARIABLE: &str = "ASHLAR_PLUGIN_MIRROR";
+    if let Some(mirror) = std::env::var_os(VARIABLE) {
+        return Ok(mirror.into());
+    }
+    let tools = ashlar_testkit::tools::build(&[ashlar_testkit::tools::Group::Providers])?;
+    Ok(tools.path(VARIABLE)?.to_owned())
 }
 
 /// Runner settings that install providers only from `mirror` and disable the sandbox.

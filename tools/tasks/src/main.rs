@@ -24,7 +24,7 @@ use clap::{Parser, Subcommand};
 use crate::comparison::{compare, oracle};
 use crate::release::{dist, notices, publish, record_api};
 use crate::repository::{generate, lint, site, tidy};
-use crate::testing::{control_plane, e2e, fuzz, node, release_check, test, tool_paths};
+use crate::testing::{control_plane, e2e, fuzz, node, platform, release_check, test, tool_paths};
 
 /// The launcher passes these subcommands to other programs.
 const OTHER_PROGRAMS: &str = "\
@@ -54,6 +54,7 @@ enum Task {
     E2e(e2e::Args),
     Cluster(control_plane::Args),
     Node(node::Args),
+    Platform(platform::Args),
     Tools(tool_paths::Args),
     Compare(compare::Args),
     Oracle(oracle::Args),
@@ -78,6 +79,7 @@ fn main() -> ExitCode {
         Task::E2e(args) => e2e::run(&args),
         Task::Cluster(args) => control_plane::run(&args),
         Task::Node(args) => node::run(&args),
+        Task::Platform(args) => platform::run(&args),
         Task::Tools(args) => tool_paths::run(&args),
         Task::Compare(args) => compare::run(&args),
         Task::Oracle(args) => oracle::run(&args),

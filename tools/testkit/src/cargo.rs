@@ -102,8 +102,13 @@ fn build_target(selector: &str, name: &str, profile: Profile) -> Result<PathBuf>
 
 /// A command that builds `ashlar` as the Dockerfile does: optimized and statically linked.
 pub fn image_build() -> Command {
+    image_build_for("host-tuple")
+}
+
+/// Like [`image_build`], for this target.
+pub fn image_build_for(target: &str) -> Command {
     // With a target, the flags do not apply to procedural macros and build scripts.
-    let mut command = cargo(&format!("{IMAGE_BUILD} --target host-tuple"));
+    let mut command = cargo(&format!("{IMAGE_BUILD} --target {target}"));
     command.env("RUSTFLAGS", IMAGE_FLAGS);
 
     // The first would take precedence over RUSTFLAGS, and the others would change the generated code.

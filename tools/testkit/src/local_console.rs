@@ -21,14 +21,14 @@ impl LocalConsole {
     /// Starts the console with further `arguments`, such as `--as`.
     pub fn start(ashlar: &Path, kubeconfig: &Path, arguments: &[&str]) -> Result<Self> {
         let mut command = Command::new(ashlar);
-        command
-            .arg0("kubectl-ashlar")
-            .args(["ui", "--no-browser", "--port=0"])
-            .args(arguments);
-        command
-            .env("KUBECONFIG", kubeconfig)
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped());
+        command.arg0("kubectl-ashlar").env("KUBECONFIG", kubeconfig);
+        Self::start_with(command.args(arguments))
+    }
+
+    /// Starts the console with a command that runs the plugin.
+    pub fn start_with(command: &mut Command) -> Result<Self> {
+        command.args(["ui", "--no-browser", "--port=0"]);
+        command.stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn()?;
         let links = BufReader::new(child.stdout.take().context("the console has no output")?);
         let mut console = Self {

@@ -7,9 +7,8 @@
 mod prerequisites;
 
 use std::convert::Infallible;
-use std::env;
-use std::os::unix::process::CommandExt as _;
 use std::process::{Command, ExitCode};
+use std::{env, io};
 
 fn main() -> ExitCode {
     let Err(error) = launch();
@@ -32,8 +31,19 @@ fn launch() -> Result<Infallible, String> {
         .map_err(|error| format!("cannot locate the build directory: {error}"))?
         .with_file_name(program);
     build(program)?;
-    let error = Command::new(&path).args(env::args_os().skip(1)).exec();
+    let error = exec(Command::new(&path).args(env::args_os().skip(1)));
     Err(format!("cannot start {}: {error}", path.display()))
+}
+
+#[cfg(unix)]
+fn exec(command: &mut Command) -> io::Error {
+    std::os::unix::process::CommandExt::exec(command)
+}
+
+/// The launcher must compile everywhere, to say that it needs Linux.
+#[cfg(not(unix))]
+fn exec(_: &mut Command) -> io::Error {
+    io::ErrorKind::Unsupported.into()
 }
 
 fn build(program: &str) -> Result<(), String> {

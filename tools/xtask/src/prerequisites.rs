@@ -13,6 +13,15 @@ struct Prerequisite {
 const LANDLOCK_PROBE: &str =
     "import ctypes, sys; sys.exit(3 if ctypes.CDLL(None).syscall(444, 0, 0, 1) < 1 else 0)";
 
+const NEEDS_LINUX: &str = "\
+`cargo xtask` needs Linux. Run it in a Linux virtual machine, or in WSL 2 on Windows.
+
+On this computer, you can install the kubectl plugin, which reviews, approves and submits plans:
+
+  cargo install --locked --path operator/plugin
+
+To install the operator in a cluster, see docs/installation.md.";
+
 const COMPILER: Prerequisite = Prerequisite {
     program: "cc",
     minimum: (0, 0),
@@ -32,6 +41,10 @@ const GIT: Prerequisite = Prerequisite {
 /// Fails with a line for each prerequisite of `task` that is missing or too old. Other tasks report a program when they
 /// need it.
 pub(crate) fn check(task: &str) -> Result<(), String> {
+    if !cfg!(target_os = "linux") {
+        return Err(NEEDS_LINUX.to_owned());
+    }
+
     let required: &[Prerequisite] = match task {
         "quickstart" => &[COMPILER, PYTHON],
         "release-check" | "test" => &[COMPILER, PYTHON, GIT],
@@ -55,9 +68,6 @@ pub(crate) fn check(task: &str) -> Result<(), String> {
 }
 
 fn lacks_landlock() -> bool {
-    if !cfg!(target_os = "linux") {
-        return true;
-    }
     let probe = Command::new(PYTHON.program).args(["-c", LANDLOCK_PROBE]).output();
     probe.is_ok_and(|probe| probe.status.code() == Some(3))
 }

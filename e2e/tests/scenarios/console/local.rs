@@ -57,7 +57,7 @@ fn a_link_signs_in_once_and_only_on_loopback() -> Result<()> {
 
 // Guards: console local-user
 #[test]
-fn another_user_of_the_computer_gets_no_response() -> Result<()> {
+fn another_user_of_the_computer_is_refused() -> Result<()> {
     const ROOT: u32 = 0;
     const NOBODY: u32 = 65534;
 
@@ -79,7 +79,12 @@ fn another_user_of_the_computer_gets_no_response() -> Result<()> {
     };
 
     assert!(request_as(ROOT)?.contains("200 OK"));
-    assert_eq!(request_as(NOBODY)?, "connected\n");
+    let refusal = request_as(NOBODY)?;
+    assert!(
+        refusal.starts_with("connected\nHTTP/1.1 403 Forbidden\r\n"),
+        "{refusal}"
+    );
+    assert!(refusal.ends_with("without a proxy for 127.0.0.1.\n"), "{refusal}");
     Ok(())
 }
 

@@ -7,4 +7,5 @@ mod plugin;
 mod plugin_groups;
 pub(crate) mod plugin_state;
 mod plugin_text;
+mod standalone;
 mod views;

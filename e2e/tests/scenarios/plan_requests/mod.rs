@@ -169,7 +169,7 @@ fn wait_phase(namespace: &Namespace, name: &str, phase: &str) -> Result<Value> {
 }
 
 /// Waits until no PlanRequest, and no Job, Secret or diff of one, remains.
-fn wait_until_removed(namespace: &Namespace) -> Result<()> {
+pub(crate) fn wait_until_removed(namespace: &Namespace) -> Result<()> {
     eventually("the requests and their objects are gone", || {
         let mut remaining = namespace.list("planrequests")?;
         for kind in ["jobs", "secrets", "plans"] {
@@ -182,11 +182,11 @@ fn wait_until_removed(namespace: &Namespace) -> Result<()> {
 }
 
 /// A data source whose read can be blocked by its `key`.
-fn slow_read(key: &str) -> String {
+pub(crate) fn slow_read(key: &str) -> String {
     format!("data \"kiln_echo\" \"slow\" {{\n  input = \"{key}\"\n}}\n")
 }
 
-fn block_reads(namespace: &Namespace) -> Result<()> {
+pub(crate) fn block_reads(namespace: &Namespace) -> Result<()> {
     namespace
         .world
         .faults(&json!([{"op": "read_data", "type": "kiln_echo", "block": true}]))

@@ -7,11 +7,7 @@
 //! | `state`, `workspace`, `providers`, `sidecar` | The commands of the same names. `state` also has `taint` and `force-unlock` |
 //! | `shared` | The arguments that several commands take |
 //! | `normalize` | Converts Terraform-style arguments before clap parses them |
-//! | `git_head` | Reads the commit for `--version`, in the build script |
 
-// Only the build script uses this module. It is declared here so that its tests run.
-#[cfg(test)]
-mod git_head;
 mod inspect;
 mod normalize;
 mod preview;
@@ -47,12 +43,9 @@ pub(crate) use self::{
     },
 };
 
-/// The text of `--version`, such as `1.2.3 (commit 0123456789ab)`.
-pub(crate) const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("ASHLAR_BUILD"), ")");
-
 /// Plan and apply Terraform configurations, locally or as a Kubernetes operator.
 #[derive(Parser)]
-#[command(name = "ashlar", version = VERSION, args_override_self = true)]
+#[command(name = "ashlar", version = ashlar_command::VERSION, args_override_self = true)]
 pub(crate) struct Cli {
     /// Disable colored output. A non-empty NO_COLOR environment variable has the same effect.
     #[arg(long, global = true)]
@@ -120,6 +113,9 @@ pub(crate) enum Command {
     /// Stop the operator's Pods. The chart runs this command before it is uninstalled.
     #[command(hide = true)]
     StopOperator(ashlar_controller::StopOperatorArgs),
+    /// Check that providers can run on this node. `helm test` runs this command.
+    #[command(hide = true)]
+    CheckNode(CheckNodeArgs),
     /// Serve a provider at a fixed address, typically as a sidecar of the operator.
     ///
     /// Connections are neither authenticated nor encrypted, so any client can use the provider's credentials. Listen
@@ -132,6 +128,16 @@ pub(crate) enum Command {
     /// An unsupported Terraform command, or a typo.
     #[command(external_subcommand)]
     Other(Vec<OsString>),
+}
+
+#[derive(clap::Args)]
+pub(crate) struct CheckNodeArgs {
+    /// Fail if providers cannot run in the sandbox.
+    #[arg(long)]
+    pub(crate) require_fence: bool,
+    /// Fail if local-exec cannot run in the sandbox.
+    #[arg(long)]
+    pub(crate) allow_local_exec: bool,
 }
 
 impl Command {

@@ -10,6 +10,7 @@
 //! | `status` | The exit status for a plan with changes |
 
 mod apply;
+mod check_node;
 mod compare;
 mod console;
 mod graph;
@@ -24,7 +25,7 @@ mod sidecar;
 mod state;
 mod status;
 mod taint;
-pub(crate) mod unlock;
+mod unlock;
 mod unsupported;
 mod validate;
 mod version;
@@ -73,6 +74,7 @@ pub(crate) async fn run(command: Command, printer: &Printer) -> anyhow::Result<E
         Command::Job(args) => ashlar_controller::run_job(*args).await?,
         Command::FetchPlan(args) => ashlar_controller::fetch_plan(args).await?,
         Command::StopOperator(args) => ashlar_controller::stop_operator(args).await?,
+        Command::CheckNode(args) => check_node::run(&args, printer)?,
         Command::ServeConsole(args) => ashlar_console::serve_hosted(*args).await?,
         Command::Sidecar(args) => sidecar::run(&args).await?,
         Command::Crd => printer.result(&ashlar_api::crds()),

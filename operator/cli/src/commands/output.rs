@@ -3,17 +3,14 @@
 //! Behavior reference: Terraform `internal/command/output.go`, `views/output.go`.
 
 use anyhow::bail;
+use ashlar_command::terraform::value_json;
 use ashlar_eval::format_value;
 use ashlar_plan::text;
 use ashlar_state::State;
 use ashlar_value::{Type, Value, convert, json};
 use serde_json::{Map, Value as Json, json};
 
-use crate::{
-    args::OutputArgs,
-    local::workspace,
-    ui::{Printer, messages::value_json},
-};
+use crate::{args::OutputArgs, local::workspace, ui::Printer};
 
 pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<()> {
     let (_, recovered) = workspace::read_state(&args.root.dir, args.root.backend_args, printer).await?;

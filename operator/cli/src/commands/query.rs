@@ -8,6 +8,7 @@
 use std::process::ExitCode;
 
 use anyhow::Context;
+use ashlar_command::terraform::value_json;
 use ashlar_diag::{Diag, Sources};
 use ashlar_plan::{Listing, Options, identity_text};
 use ashlar_port::ListedObject;
@@ -23,7 +24,7 @@ use crate::{
         workdir::{self, Workdir},
         workspace,
     },
-    ui::{Message, Printer, diagnostics::redact_diags, messages::value_json},
+    ui::{Message, Printer, diagnostics::redact_diags},
 };
 
 pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<ExitCode> {

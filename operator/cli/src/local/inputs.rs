@@ -35,19 +35,6 @@ pub(crate) fn require_config(dir: &Path, dialect: Dialect) -> anyhow::Result<Fil
     Ok(files)
 }
 
-/// Empties the files that cannot declare a block of one of these types, so that they need not be parsed.
-pub(crate) fn filter_by_block_type(files: &Files, block_types: &[&str]) -> Files {
-    let filter = |(name, text): &(Arc<str>, Arc<str>)| {
-        // JSON files are always parsed, because escapes can hide a block type from the text search.
-        let may_declare = name.ends_with(".json") || block_types.iter().any(|word| text.contains(word));
-        (
-            name.clone(),
-            if may_declare { text.clone() } else { Arc::default() },
-        )
-    };
-    files.iter().map(filter).collect()
-}
-
 /// Returns the variable values, and the diagnostics from parsing variable files.
 pub(crate) fn collect_variables(
     dir: &Path,

@@ -8,15 +8,13 @@
 use std::path::{Path, PathBuf};
 
 use ashlar_addr::Provider;
+use ashlar_command::terraform::data_dir;
 use ashlar_install::{
     Cache, CliConfig, InstallEvent, Installation, Installer, Location, Method, Pattern, providers_in,
 };
 use ashlar_sources::{Client, EgressPolicy, Limits};
 
-use super::{
-    cli_config, credentials,
-    paths::{self, cache_dir},
-};
+use super::{cli_config, credentials, paths::cache_dir};
 use crate::{args::RootArgs, ui::Printer};
 
 pub(crate) fn installer(root: &RootArgs, dir: &Path, printer: &Printer) -> anyhow::Result<Installer> {
@@ -113,7 +111,7 @@ fn implied_installation(dir: &Path, home: Option<&Path>, data: &[PathBuf]) -> In
 
     let mut methods = Vec::new();
     // Reuse the packages that `terraform init` installed.
-    let initialized = dir.join(paths::data_dir()).join("providers");
+    let initialized = dir.join(data_dir()).join("providers");
     if initialized.is_dir() {
         methods.push(Method::new(Location::Filesystem(initialized)));
     }

@@ -5,6 +5,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use ashlar_command::terraform::data_dir;
 use ashlar_runner::{ModuleInstaller, Pins};
 use ashlar_sources::{EgressPolicy, Fetcher, Limits};
 use serde::{Deserialize, Serialize};
@@ -49,7 +50,7 @@ impl ModuleDownloads {
         };
 
         let notice = announce_downloads(*printer);
-        let directory = paths::data_dir().join("modules");
+        let directory = data_dir().join("modules");
         let directory = directory.to_str().context("TF_DATA_DIR must be valid UTF-8")?;
         let mut packages = ModuleInstaller::in_directory(directory, opener, initial_pins.clone(), notice);
         if !download.upgrade {

@@ -11,6 +11,8 @@ use std::{
     },
 };
 
+use ashlar_command::interrupts::INTERRUPTED_STATUS;
+use ashlar_command::terraform::filter_by_block_type;
 use ashlar_config::{Files, Input, Origin, read_root};
 use ashlar_diag::Sources;
 use ashlar_eval::Variable;
@@ -18,13 +20,13 @@ use ashlar_value::Dialect;
 use parking_lot::Mutex;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 
-use super::{inputs, signals::INTERRUPTED_STATUS};
+use super::inputs;
 use crate::ui::Printer;
 
 /// Prompts for each required variable of the root module that has no value.
 pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BTreeMap<Arc<str>, Input>) {
     // Parsing only the files with variables is faster, and usually shows that there is nothing to ask.
-    let declaring = inputs::filter_by_block_type(files, &["variable"]);
+    let declaring = filter_by_block_type(files, &["variable"]);
     let (declared, _) = read_root(&declaring, dialect, &mut Sources::new());
     let has_value =
         |(name, variable): (_, &Variable)| variable.default.is_some() || values.contains_key(name);

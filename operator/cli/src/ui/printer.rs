@@ -163,6 +163,11 @@ impl Printer {
         let _ = std::io::stderr().write_all([line, "\n"].concat().as_bytes());
     }
 
+    /// [`Self::note`] as a callback.
+    pub(crate) fn notes(self) -> impl Fn(&str) + Send + 'static {
+        move |line| self.note(line)
+    }
+
     /// Prints an error that has no source location.
     pub(crate) fn error(&self, text: &str) {
         if self.is_json() {

@@ -10,11 +10,15 @@
 //! | `cookies` | Reading cookies, and encrypting their values |
 //! | `guard` | The checks of a request's host, origin and CSRF token, and the security headers |
 
+#[cfg(feature = "hosted")]
 mod claims;
 mod cookies;
 pub(crate) mod guard;
+#[cfg(feature = "hosted")]
 pub(crate) mod hosted;
+#[cfg(feature = "hosted")]
 mod id_token;
+#[cfg(feature = "hosted")]
 mod issuer;
 pub(crate) mod local;
 pub(crate) mod peer;
@@ -27,18 +31,19 @@ use axum::{
     http::{HeaderValue, Method, header::SET_COOKIE},
     middleware::Next,
     response::{IntoResponse, Response},
-    routing::{get, post},
+    routing::get,
 };
 use jiff::Timestamp;
 
 pub(crate) use self::cookies::find as find_cookie;
-use self::{hosted::Hosted, local::Local};
+use self::local::Local;
 use crate::{cluster::access::Access, problem::Result};
 
 #[derive(Clone)]
 pub(crate) enum Authenticator {
     Local(Arc<Local>),
-    Hosted(Arc<Hosted>),
+    #[cfg(feature = "hosted")]
+    Hosted(Arc<hosted::Hosted>),
 }
 
 /// The signed-in user of a request.
@@ -55,6 +60,7 @@ impl Authenticator {
     pub(crate) fn origin(&self) -> &str {
         match self {
             Self::Local(local) => &local.origin,
+            #[cfg(feature = "hosted")]
             Self::Hosted(hosted) => hosted.url.origin(),
         }
     }
@@ -65,6 +71,7 @@ pub(crate) fn sign_in_routes(authenticator: &Authenticator) -> Router {
         Authenticator::Local(local) => Router::new()
             .route(local::LINK_PATH, get(local::redeem))
             .with_state(local.clone()),
+        #[cfg(feature = "hosted")]
         Authenticator::Hosted(hosted) => Router::new()
             .route(hosted::CALLBACK_PATH, get(hosted::finish_sign_in))
             .route(hosted::SIGNED_OUT_PATH, get(hosted::signed_out))
@@ -75,7 +82,10 @@ pub(crate) fn sign_in_routes(authenticator: &Authenticator) -> Router {
 pub(crate) fn sign_out_route(authenticator: &Authenticator) -> Router {
     match authenticator {
         Authenticator::Local(_) => Router::new(),
-        Authenticator::Hosted(_) => Router::new().route("/auth/sign-out", post(hosted::sign_out)),
+        #[cfg(feature = "hosted")]
+        Authenticator::Hosted(_) => {
+            Router::new().route("/auth/sign-out", axum::routing::post(hosted::sign_out))
+        }
     }
 }
 
@@ -89,6 +99,7 @@ pub(crate) async fn require_session(
     let (head, body) = request.into_parts();
     let (visitor, refreshed_cookies): (_, Vec<HeaderValue>) = match &authenticator {
         Authenticator::Local(local) => (local.visitor(&head.headers)?, Vec::new()),
+        #[cfg(feature = "hosted")]
         Authenticator::Hosted(hosted) => match hosted.visitor(&head.headers).await? {
             Some(found) => found,
             None => return hosted.start_sign_in(&head).await,

@@ -6,13 +6,12 @@
 //! Add a field with a default for a new fact. Increase the version only if the meaning of a stored fact changes.
 
 use ashlar_api::WorkspaceStatus;
+use ashlar_ownership::replica::{BOOKKEEPING_VERSION as VERSION, ReplicaComparison};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::{kubernetes::object_key::ObjectKey, reporting::contradiction::Contradiction};
-
-const VERSION: u32 = 1;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
@@ -43,19 +42,6 @@ pub struct Bookkeeping {
     /// The input digest of the last complete apply with an apply identity.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reviewed_inputs: Option<String>,
-}
-
-/// Whether a state that may come from an outdated backup has been compared with its replica.
-///
-/// The values are the Workspace's UID, because a backup tool can restore the status.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum ReplicaComparison {
-    Awaited,
-    /// A comparison found no conflict.
-    Passed(String),
-    /// The Workspace has written the state itself, so it needs no comparison.
-    Unnecessary(String),
 }
 
 /// When the Workspace's problem and its waits began. Only metrics read these facts.

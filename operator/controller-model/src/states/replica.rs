@@ -1,29 +1,7 @@
 //! What runs report and readers know about the state's *replica*: the copy of the state in a backend outside the cluster.
 
-use ashlar_api::{ReplicaPhase, Workspace};
+use ashlar_api::ReplicaPhase;
 use serde::{Deserialize, Serialize};
-
-use crate::reporting::bookkeeping::{Bookkeeping, ReplicaComparison};
-
-/// Whether the Workspace's state may come from an outdated backup, because no comparison with its replica has ruled
-/// that out. Other Workspaces must not act on the outputs of such a state.
-pub fn awaits_comparison(workspace: &Workspace) -> bool {
-    if workspace.spec.replica().is_none() {
-        return false;
-    }
-    let Some(status) = &workspace.status else {
-        return true;
-    };
-
-    match Bookkeeping::read(status).replica_comparison {
-        Some(ReplicaComparison::Awaited) => true,
-        Some(ReplicaComparison::Passed(uid) | ReplicaComparison::Unnecessary(uid)) => {
-            Some(uid) != workspace.metadata.uid
-        }
-        // The operator has not read the state yet.
-        None => status.state.is_none() && status.plan.is_none(),
-    }
-}
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ReplicaReport {

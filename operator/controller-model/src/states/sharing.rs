@@ -6,6 +6,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{ObservedInput, OutputStatus, Workspace, WorkspaceKey};
+use ashlar_ownership::replica::awaits_comparison;
 use ashlar_store::{
     Recovered,
     kube::{Payload, Slot},
@@ -15,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
 use crate::states::{
-    replica::awaits_comparison,
     state::state_identity,
     state_record::StateRecord,
     withheld::{self, NamedSecret},

@@ -7,7 +7,7 @@
 //! | `inputs` | The Secrets, ConfigMaps, Flux sources and states that a Workspace reads, and its ServiceAccount |
 //! | `decisions` | PlanPolicies, PlanApprovals, Operations and PullRequests |
 //! | `dependencies` | The dependencies and dependents of a Workspace |
-//! | `state_users` | Which Workspace uses a state |
+//! | `states` | The states of a namespace |
 //! | `gitops` | What Argo CD, Flux and Helm intend for a Workspace |
 //! | `protection` | The annotations that protect a namespace with Workspaces from deletion |
 //! | `namespaces` | Whether a namespace is terminating |
@@ -23,5 +23,5 @@ pub mod membership;
 pub mod namespaces;
 pub mod protection;
 pub mod requests;
-pub mod state_users;
+pub(crate) mod states;
 pub mod watches;

@@ -6,12 +6,12 @@ use ashlar_api::{ObservedInput, OutputRef, Workspace, WorkspaceKey, WorkspaceSpe
 use ashlar_controller_model::{
     reporting::message::format_errors,
     states::{
-        replica::awaits_comparison,
         sharing::{is_current, observed_state, shares_with},
         state_record::StateRecord,
         withheld::{self, NamedSecret},
     },
 };
+use ashlar_ownership::replica::awaits_comparison;
 use ashlar_state::OutputState;
 use ashlar_store::Recovered;
 use kube::Client;

@@ -15,11 +15,11 @@ use ashlar_controller_model::reporting::message::api_error;
 use ashlar_controller_reconciler::{
     cluster::{
         requests::identity::Identity,
-        state_users::StateUsers,
         watches::trigger::{Scope, scoped_api},
     },
     workspace::context::Context,
 };
+use ashlar_ownership::state_users::StateUsers;
 use ashlar_store::kube::StateEntry;
 use kube::{Client, ResourceExt, api::ListParams};
 

@@ -263,6 +263,9 @@ pub(super) fn report_sandbox(args: &OperatorArgs) {
         Err(error) if args.require_fence => tracing::error!(%sandbox, "providers cannot start: {error}"),
         Err(_) => tracing::warn!(%sandbox, "providers run without a complete sandbox"),
     }
+    for limitation in sandbox.limitations() {
+        tracing::warn!("the provider sandbox is limited: {limitation}");
+    }
 
     if args.allow_local_exec
         && let Err(error) = sandbox.check_local_exec()

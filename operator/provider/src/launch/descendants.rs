@@ -3,8 +3,8 @@
 //!
 //! Killing processes from a list is a race, because each can fork before its turn. A cgroup avoids the race, because
 //! the kernel kills all of its members in one step. So does a [`SignalScope`], which confines `kill(-1)` to the
-//! descendants. Without either, this module repeats *rounds* until no descendant remains. Each round lists, kills and
-//! reaps the children.
+//! descendants. Without a scope, this module stops and kills the descendants that it can list. It then repeats
+//! *rounds* until none remains. Each round lists, kills and reaps the children.
 
 use std::time::{Duration, Instant};
 
@@ -17,6 +17,8 @@ use crate::sandbox::{cgroup::Cgroup, os::SignalScope, process_tree::children};
 
 /// The time after which the remaining descendants are reported.
 const REPORT_AFTER: Duration = Duration::from_secs(10);
+/// A program that forks constantly could extend its tree as fast as that is listed.
+const MAX_STOPPED: usize = 1024;
 /// The pause after a round in which no process exited. `LONG_PAUSE` replaces it once `REPORT_AFTER` has passed.
 const SHORT_PAUSE: Duration = Duration::from_millis(1);
 const LONG_PAUSE: Duration = Duration::from_millis(100);
@@ -26,10 +28,11 @@ const LONG_PAUSE: Duration = Duration::from_millis(100);
 ///
 /// This process must have one thread and be a subreaper, which means that it becomes the parent of orphaned descendants.
 pub(super) fn kill_all(scope: Option<&SignalScope>, cgroup: &Cgroup, report: impl FnOnce()) {
-    if let Some(scope) = scope {
-        scope.kill_all();
-    }
     cgroup.kill();
+    match scope {
+        Some(scope) => scope.kill_all(),
+        None => stop_and_kill_tree(),
+    }
 
     let started = Instant::now();
     let mut report = Some(report);
@@ -45,6 +48,22 @@ pub(super) fn kill_all(scope: Option<&SignalScope>, cgroup: &Cgroup, report: imp
             let has_reported = report.is_none();
             std::thread::sleep(if has_reported { LONG_PAUSE } else { SHORT_PAUSE });
         }
+    }
+}
+
+/// Stops each descendant before it lists that one's children, and then kills them all. No listed process can therefore
+/// react to the death of another, and a stopped parent cannot free the ID of a listed child.
+fn stop_and_kill_tree() {
+    let mut tree = children(std::process::id());
+    let mut stopped = 0;
+    while let Some(&process) = tree.get(stopped).filter(|_| stopped < MAX_STOPPED) {
+        let _ = kill_process(process, Signal::STOP);
+        tree.extend(children(process.as_raw_pid().cast_unsigned()));
+        stopped += 1;
+    }
+
+    for process in tree.into_iter().take(stopped).rev() {
+        let _ = kill_process(process, Signal::KILL);
     }
 }
 

@@ -188,6 +188,12 @@ mod tests {
     }
 
     #[test]
+    fn each_missing_feature_is_named() {
+        let counts = LEVELS.map(|level| level.limitations().len());
+        assert_eq!(counts, [0, 1, 1, 2, 3, 4, 5]);
+    }
+
+    #[test]
     fn older_kernels_get_all_the_file_rules_that_they_support() {
         for abi in 1..=5 {
             let selected =

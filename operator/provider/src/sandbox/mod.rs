@@ -49,9 +49,10 @@ pub struct Sandbox {
 pub enum SandboxError {
     /// No Landlock level works.
     #[error(
-        "the provider sandbox requires Landlock, which is unavailable on this node. Use a node kernel with Landlock enabled \
-         (Linux 5.13 or newer) and a container runtime that allows its system calls. Alternatively, set the chart value \
-         requireFence=false (omit --require-fence); providers can then read the operator's credentials"
+        "the provider sandbox requires Landlock, which is unavailable on this node. With the chart values nodeSelector \
+         and jobs.nodeSelector, use a node kernel with Landlock enabled (Linux 5.13 or newer) and a container runtime that \
+         allows its system calls. Alternatively, set the chart value requireFence=false (omit --require-fence); providers \
+         can then read the operator's credentials"
     )]
     NoLandlock,
     /// The seccomp filter cannot be installed.
@@ -64,7 +65,8 @@ pub enum SandboxError {
     /// Landlock cannot stop a `local-exec` command from killing its supervisor.
     #[error(
         "local-exec requires Landlock with signal scoping, which is unavailable on this node. Use a node kernel with \
-         Landlock enabled (Linux 6.12 or newer); requireFence=false does not lift this requirement"
+         Landlock enabled (Linux 6.12 or newer), or run the Workspace in Jobs (chart value jobs.mode); requireFence=false \
+         does not lift this requirement"
     )]
     NoSignalScope,
 }
@@ -83,6 +85,36 @@ struct Level {
 impl Level {
     fn confines_local_exec(self) -> bool {
         self.scopes_signals && self.scopes_sockets
+    }
+
+    fn limitations(self) -> Vec<&'static str> {
+        let all = [
+            (
+                self.file_abi < 2,
+                "Landlock cannot allow renames across directories before Linux 5.19, so they fail for providers",
+            ),
+            (
+                self.file_abi < 3,
+                "Landlock cannot restrict truncation before Linux 6.2, so seccomp denies truncate(2) to providers",
+            ),
+            (
+                self.file_abi < 5,
+                "Landlock cannot restrict ioctl on devices before Linux 6.10, but providers can open only the null, zero, \
+                 full and random devices",
+            ),
+            (
+                !self.scopes_signals,
+                "without Landlock's signal scope (Linux 6.12), providers can send signals to other processes of their \
+                 user, and leave processes running",
+            ),
+            (
+                !self.scopes_sockets,
+                "without Landlock's socket scope (Linux 6.12), providers can connect to abstract Unix sockets in the Pod",
+            ),
+        ];
+        all.into_iter()
+            .filter_map(|(applies, text)| applies.then_some(text))
+            .collect()
     }
 }
 
@@ -113,6 +145,16 @@ impl Sandbox {
             (Err(_), _) => Err(SandboxError::NoLandlock),
             (_, Err(_)) => Err(SandboxError::NoSeccomp),
             _ => Ok(()),
+        }
+    }
+
+    /// A sentence for each feature that this kernel's Landlock lacks, with the effect on providers.
+    pub fn limitations(&self) -> Vec<&'static str> {
+        match self.landlock {
+            Ok(level) => level.limitations(),
+            Err(_) => {
+                vec!["without Landlock, a provider that starts can read and write all files of its user"]
+            }
         }
     }
 

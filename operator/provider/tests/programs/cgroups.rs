@@ -2,16 +2,22 @@
 
 use std::{path::Path, time::Instant};
 
-use ashlar_provider::CgroupLimits;
+use ashlar_provider::{CgroupLimits, container_memory_limit};
 
 use super::{FORK_30, Fixture, succeeded};
+
+/// The memory limit that a test machine declares for its container.
+fn container_limit() -> Option<u64> {
+    Some(std::env::var("ASHLAR_TEST_MEMORY_LIMIT").ok()?.parse().unwrap())
+}
 
 /// Returns `None` if this process cannot create cgroups.
 async fn with_limits(limits: CgroupLimits) -> Option<Fixture> {
     let mut fixture = Fixture::new();
     fixture.bounds.cgroup = limits;
-    // A non-root user shares a cgroup with a desktop or login session, which a test must not rearrange.
-    if rustix::process::geteuid().is_root() && limits.prepare().is_ok() {
+    // Elsewhere, a non-root user shares a cgroup with a desktop or login session, which a test must not rearrange.
+    let has_own_cgroup = rustix::process::geteuid().is_root() || container_limit().is_some();
+    if has_own_cgroup && limits.prepare().is_ok() {
         return Some(fixture);
     }
     let (output, outcome) = fixture.shell("true").await;
@@ -21,6 +27,22 @@ async fn with_limits(limits: CgroupLimits) -> Option<Fixture> {
     assert!(output.contains("failed to set up the cgroup"), "{output}");
     ashlar_testkit::skip::report("this process cannot create cgroups");
     None
+}
+
+#[tokio::test]
+async fn the_limit_of_the_container_is_still_found_after_cgroups_are_prepared() {
+    let before = container_memory_limit();
+    assert!(
+        container_limit().is_none_or(|limit| before == Some(limit)),
+        "{before:?}"
+    );
+
+    let limits = CgroupLimits {
+        memory: Some(96 << 20),
+        ..CgroupLimits::default()
+    };
+    with_limits(limits).await;
+    assert_eq!(container_memory_limit(), before);
 }
 
 #[tokio::test]

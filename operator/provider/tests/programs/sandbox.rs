@@ -35,7 +35,7 @@ fn ruleset_creation() -> (i64, Vec<SeccompRule>) {
 }
 
 #[track_caller]
-fn check_launch(flags: &[&str], starts: bool, expected: &[&str]) {
+pub(crate) fn check_launch(flags: &[&str], starts: bool, expected: &[&str]) {
     let output = Command::new(launcher().program)
         .args(flags)
         .args([
@@ -57,7 +57,6 @@ fn the_probe_does_not_restrict_its_caller() {
     let fixture = Fixture::new();
     let sandbox = Sandbox::probe();
     assert_eq!(sandbox.check_providers(), Ok(()), "{sandbox}");
-    assert_eq!(sandbox.check_local_exec(), Ok(()), "{sandbox}");
     assert!(std::fs::read(fixture.path("secrets/token")).is_ok());
 }
 

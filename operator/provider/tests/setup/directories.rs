@@ -11,6 +11,24 @@ use tempfile::TempDir;
 
 use super::unused_host::UnusedHost;
 
+/// The first ABI of Landlock that has every feature of the sandbox.
+pub(crate) const FULL_LANDLOCK: u32 = 6;
+
+/// The Landlock ABI that a test machine declares, or 0 if it has no Landlock. It is not probed, so that a broken probe
+/// cannot weaken the tests.
+pub(crate) fn landlock_abi() -> u32 {
+    std::env::var("ASHLAR_TEST_LANDLOCK").map_or(FULL_LANDLOCK, |abi| abi.parse().unwrap())
+}
+
+/// The strictest mode in which a program starts if it needs this ABI.
+pub(crate) fn sandbox_mode(needed_abi: u32) -> SandboxMode {
+    if landlock_abi() >= needed_abi {
+        SandboxMode::Required
+    } else {
+        SandboxMode::BestEffort
+    }
+}
+
 /// A temporary directory. Plugins run in its `world` subdirectory, and `s` contains their private directories.
 pub(crate) struct TestDirectories(TempDir);
 
@@ -44,7 +62,7 @@ impl TestDirectories {
     pub(crate) fn launch(&self, launcher: Launcher, variables: Vec<(OsString, OsString)>) -> LaunchOptions {
         LaunchOptions {
             launcher,
-            fence: SandboxMode::Required,
+            fence: sandbox_mode(1),
             bounds: Default::default(),
             environment: Environment::Only(variables),
             working_folder: self.work_dir(),

@@ -20,10 +20,6 @@ use ashlar_syntax::enclosing_block;
 use self::large_plans::LargePlans;
 pub use self::large_plans::{LargePlanPermit, Preemptible};
 
-/// The stack size of a thread that runs plans and applies, in bytes. In an unoptimized build, the deepest expression that
-/// the parser accepts needs nearly all of Tokio's default of 2 MiB.
-pub const THREAD_STACK: usize = 8 << 20;
-
 /// Evaluation time for a cancelled apply to finish the steps in progress, such as their provisioners and postconditions.
 const APPLY_GRACE: Duration = Duration::from_secs(2);
 

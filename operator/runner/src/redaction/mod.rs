@@ -34,9 +34,7 @@ use parking_lot::Mutex;
 
 pub use self::{
     public_keys::{are_in_public_keys, public_key_lines},
-    secret_forms::{
-        credential_fields, is_credential_variable, is_secret_name, is_setting, json_fields, secret_forms,
-    },
+    secret_forms::{credential_fields, is_secret_name, is_setting, json_fields, secret_forms},
 };
 use crate::extensions::Extensions;
 

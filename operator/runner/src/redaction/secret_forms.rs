@@ -10,6 +10,7 @@
 use std::sync::LazyLock;
 
 use ashlar_eval::source_text;
+use ashlar_port::is_credential_variable;
 use ashlar_value::Value;
 use base64::{
     Engine,
@@ -22,9 +23,6 @@ use serde_json::Value as Json;
 /// Matches the end of a credential's name.
 const NAME: &str = "(?:pass(?:words?|wd|phrase)?|pwd|secret(?:[_-]?id)?|tokens?|key(?:-data)?|credentials?|auth|sig(?:nature)?\
                     |dsn|salt|webhook(?:[_-]?url)?)";
-/// Matches the name of an environment variable that holds a credential, mostly by the end of one of its words.
-const CREDENTIAL_VARIABLE: &str = "(?i-u:(?:auth|certificate|credentials|key(?:file)?|pass(?:phrase|wd|word)?|pat|pwd|secret|token)(?:_|$)\
-     |(?:sentry_dsn|slack_webhook(?:_url)?)$)";
 /// Parts of a variable's name that only suggest a credential. They also match settings such as `CONNECTION_TIMEOUT`.
 const VARIABLE_HINTS: &str = "secret|token|pass|key|credential|auth|private|connection";
 /// Suffixes of names that denote ordinary settings.
@@ -72,8 +70,6 @@ const UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC
 
 static CREDENTIAL_NAME: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(&format!("(?i-u:{NAME})$")).ok());
-static CREDENTIAL_VARIABLE_NAME: LazyLock<Option<Regex>> =
-    LazyLock::new(|| Regex::new(CREDENTIAL_VARIABLE).ok());
 static HINTED_NAME: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(&format!("{VARIABLE_HINTS}|{NAME}$")).ok());
 
@@ -162,13 +158,6 @@ pub fn is_secret_name(name: &str) -> bool {
     // variable has a value such as `true`, and masking that value would hide the word everywhere.
     is_credential_variable(&name.replace("compat", "-"))
         || HINTED_NAME.as_ref().is_none_or(|pattern| pattern.is_match(&name))
-}
-
-/// Whether the name of an environment variable says that it holds a credential. The name can be in any case.
-pub fn is_credential_variable(name: &str) -> bool {
-    CREDENTIAL_VARIABLE_NAME
-        .as_ref()
-        .is_none_or(|pattern| pattern.is_match(name))
 }
 
 /// Whether `name` denotes a setting that is often stored with credentials, such as a region or a user.

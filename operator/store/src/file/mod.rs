@@ -29,12 +29,13 @@ pub use self::create_ignored_directory as make_own_folder;
 pub use self::{
     lock::OpenError,
     paths::{StateFile, create_ignored_directory},
-    workspaces::{DEFAULT, Workspaces, is_workspace_name},
+    workspaces::{DEFAULT, Workspaces},
 };
 use self::{
     locked::{LockedState, SAVE_FAILED, encoder_of, read_unlocked},
     paths::Paths,
 };
+pub use crate::workspace_name::is_workspace_name;
 use crate::{LockInfo, PulledState, Recovered};
 
 /// A local state that this process has locked.

@@ -12,6 +12,7 @@ use std::{
 use ashlar_diag::{Diag, Diags};
 
 use super::{StateFile, disk::DiskError};
+use crate::workspace_name::is_workspace_name;
 
 /// The name of the workspace that always exists.
 pub const DEFAULT: &str = "default";
@@ -141,12 +142,6 @@ impl Workspaces {
         fs::remove_dir_all(&path)
             .map_err(|error| DiskError::new("remove", &path, error).diags("Failed to delete the workspace"))
     }
-}
-
-/// Whether `name` is a valid workspace name. It must be safe as a directory name and as a URL path segment.
-pub fn is_workspace_name(name: &str) -> bool {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~$&+=:@".contains(&byte);
-    !name.is_empty() && name.bytes().all(plain) && name != "." && name != ".."
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use k8s_openapi::{
 use sha2::{Digest, Sha256};
 
 use super::encryption::Keyring;
-use crate::file::is_workspace_name;
+use crate::workspace_name::is_workspace_name;
 
 /// The size limit of a decompressed state.
 pub const MAX_STATE_BYTES: u64 = 256 * 1024 * 1024;

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
+use ashlar_notices::Binary;
 use ashlar_testkit::{layout, process};
 
 use crate::release::notices;
@@ -86,7 +87,8 @@ pub(crate) fn build_for_image(ashlar: &Path, out: &Path, image: Option<&str>) ->
     fs::rename(staging.path().join(&file), &archive)
         .with_context(|| format!("cannot write {}", archive.display()))?;
     checksums::write(&out, &format!("{file}.sha256"), &[&file])?;
-    let sbom = sbom::document(&checksums::digest(ashlar)?, &notices::linked_packages()?);
+    let packages = Binary::operator(layout::root()).linked_packages()?;
+    let sbom = sbom::document(&checksums::digest(ashlar)?, &packages);
     fs::write(
         out.join(format!("{name}.{SBOM_EXTENSION}")),
         format!("{sbom:#}\n"),

@@ -5,6 +5,7 @@
 
 mod assets;
 mod images;
+mod plugins;
 mod registry;
 
 use std::fs;
@@ -16,6 +17,7 @@ use ashlar_testkit::{layout, process};
 
 use self::assets::Repository;
 use self::images::Architecture;
+use self::plugins::{Platform, System};
 use self::registry::Registry;
 use crate::release::dist::{self, VERSION};
 use ashlar_testkit::cargo::{Profile, ashlar_or_build};
@@ -58,7 +60,7 @@ enum Step {
         #[arg(long, value_name = "PROGRAM")]
         ashlar: Option<PathBuf>,
     },
-    /// Push the images and the chart, and write the krew manifest, release notes and checksums.
+    /// Push the images and the chart, and write the plugin's archives, krew manifest, release notes and checksums.
     ///
     /// Credentials come from RELEASE_REGISTRY_CREDENTIALS (USER:PASSWORD), or else from the logins of Buildah and Helm.
     Push {
@@ -67,6 +69,14 @@ enum Step {
         /// Architectures that the release must contain.
         #[arg(long, value_enum, value_delimiter = ',', default_value = "amd64,arm64")]
         architectures: Vec<Architecture>,
+        /// Systems for which the release must contain the plugin.
+        #[arg(
+            long,
+            value_enum,
+            value_delimiter = ',',
+            default_value = "linux,darwin,windows"
+        )]
+        systems: Vec<System>,
     },
     /// Create the GitHub release with `gh`, from the files that `push` listed.
     Github {
@@ -105,7 +115,13 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         Step::Push {
             destination,
             architectures,
-        } => push(directory, destination, architectures),
+            systems,
+        } => push(
+            directory,
+            destination,
+            architectures,
+            &plugins::platforms(systems, architectures),
+        ),
         Step::Github { destination } => assets::upload(directory, &destination.repository),
     }
 }
@@ -128,7 +144,12 @@ fn check(tag: &str) -> Result<()> {
 }
 
 /// The chart is pushed last. It therefore never names a missing image, and an interrupted push can be repeated.
-fn push(directory: &Path, destination: &Destination, architectures: &[Architecture]) -> Result<()> {
+fn push(
+    directory: &Path,
+    destination: &Destination,
+    architectures: &[Architecture],
+    plugins: &[Platform],
+) -> Result<()> {
     let Destination { registry, repository } = destination;
     let client = registry.client()?;
     ensure!(
@@ -138,7 +159,7 @@ fn push(directory: &Path, destination: &Destination, architectures: &[Architectu
     );
     let indexes = images::indexes(directory, architectures)?;
     dist::chart::package(directory, Some(&registry.image()))?;
-    assets::write(directory, repository, architectures)?;
+    assets::write(directory, repository, architectures, plugins)?;
     let mut images = Vec::new();
     for index in &indexes {
         images.push(client.push_image(&index.name, &index.tag)?);

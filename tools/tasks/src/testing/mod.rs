@@ -4,6 +4,7 @@ pub(crate) mod control_plane;
 pub(crate) mod e2e;
 pub(crate) mod fuzz;
 pub(crate) mod node;
+pub(crate) mod platform;
 pub(crate) mod release_check;
 mod suite;
 pub(crate) mod test;

@@ -2,6 +2,7 @@
 //!
 //! The tests receive ASHLAR_BIN, the variables of their tools and, if they have a control plane, KUBECONFIG.
 
+use std::ffi::OsString;
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -63,6 +64,8 @@ pub(crate) struct Suite {
     pub(crate) values: Values,
     /// A binary to test instead of the development build.
     pub(crate) ashlar: Option<PathBuf>,
+    /// Further variables for the tests.
+    pub(crate) variables: Vec<(&'static str, OsString)>,
 }
 
 /// The chart values of the scenarios.
@@ -131,7 +134,7 @@ impl Suite {
             command = crate::testing::node::wrap(&command, ashlar, &self.tools)?;
         }
         tools::build(&self.tools)?.set(&mut command);
-        command.env("ASHLAR_BIN", ashlar);
+        command.env("ASHLAR_BIN", ashlar).envs(self.variables.clone());
         match self.values {
             Values::Default => {}
             Values::Jobs => _ = command.env("ASHLAR_E2E_JOBS", "true"),

@@ -129,6 +129,11 @@ pub(super) const CHECKOV: Packages = Packages {
     has_dependencies: true,
     ..Packages::new("checkov", &["checkov==3.2.489", "python==3.14.8"])
 };
+pub(super) const ZIG: Packages = Packages {
+    has_dependencies: true,
+    is_relocatable: false,
+    ..Packages::new("zig", &["zig==0.15.2"])
+};
 pub(super) const CARGO_DENY: Packages = Packages::new("cargo-deny", &["cargo-deny==0.19.0"]);
 /// The site generator, the link checker, and the shared library that the latter needs.
 pub(super) const SITE: Packages =

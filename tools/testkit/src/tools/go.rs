@@ -237,17 +237,13 @@ const fn mirror(package: &'static str, address: &'static str, versions: &'static
 
 impl Place {
     /// The paths of the executable, relative to the entry.
-    fn files(&self) -> Vec<PathBuf> {
+    fn files(&self, platform: &str) -> Vec<PathBuf> {
         match self {
             Place::Plain(file) => vec![PathBuf::from(file)],
             Place::Mirror(address, versions) => {
                 let kind = address.rsplit('/').next().unwrap_or(address);
-                let file = |version| {
-                    format!(
-                        "{address}/{version}/{}/terraform-provider-{kind}_v{version}",
-                        platform()
-                    )
-                };
+                let file =
+                    |version| format!("{address}/{version}/{platform}/terraform-provider-{kind}_v{version}");
                 versions
                     .iter()
                     .map(|version| PathBuf::from(file(version)))
@@ -324,10 +320,15 @@ pub fn vet_commands() -> Result<Vec<Command>> {
 
 /// Builds a module if necessary, and returns its cache entry.
 pub(super) fn build(module: &Module) -> Result<PathBuf> {
+    build_for(module, &platform())
+}
+
+/// Like [`build`], for a platform such as `linux_arm64`.
+pub(super) fn build_for(module: &Module, platform: &str) -> Result<PathBuf> {
     let directory = layout::root().join(module.directory);
-    let mut recipe = format!("{TOOLCHAIN} {} {LINK_FLAGS} {:?}", platform(), module.flags);
+    let mut recipe = format!("{TOOLCHAIN} {platform} {LINK_FLAGS} {:?}", module.flags);
     for program in module.programs {
-        for file in program.place.files() {
+        for file in program.place.files(platform) {
             recipe += &format!("\n{} {}", program.package, file.display());
         }
     }
@@ -346,7 +347,7 @@ pub(super) fn build(module: &Module) -> Result<PathBuf> {
         module
             .programs
             .iter()
-            .try_for_each(|program| compile(module, program, &directory, draft))?;
+            .try_for_each(|program| compile(module, program, platform, draft))?;
         module
             .copies
             .iter()
@@ -378,15 +379,16 @@ fn copy_file(file: &Path, target: &Path) -> Result<()> {
         .with_context(|| format!("cannot copy {}", file.display()))
 }
 
-fn compile(module: &Module, program: &Program, directory: &Path, draft: &Path) -> Result<()> {
-    let files = program.place.files();
+fn compile(module: &Module, program: &Program, platform: &str, draft: &Path) -> Result<()> {
+    let files = program.place.files(platform);
     let [first, rest @ ..] = files.as_slice() else {
         return Ok(());
     };
     let target = draft.join(first);
     let mut command = command("go")?;
     command
-        .current_dir(directory)
+        .current_dir(layout::root().join(module.directory))
+        .envs(["GOOS", "GOARCH"].into_iter().zip(platform.split('_')))
         .args(["build", "-v", "-ldflags", LINK_FLAGS, "-o"]);
     command.arg(&target).args(module.flags).arg(program.package);
     cache::run_installer(module.name, &mut command)?;
@@ -408,7 +410,7 @@ mod tests {
 
     #[test]
     fn a_provider_has_one_mirror_path_for_each_version() {
-        let files = Place::Mirror("forge.test/studio/kiln", &["0.9.0", "1.0.0"]).files();
+        let files = Place::Mirror("forge.test/studio/kiln", &["0.9.0", "1.0.0"]).files(&platform());
         let expected = ["0.9.0", "1.0.0"].map(|version| {
             PathBuf::from(format!(
                 "forge.test/studio/kiln/{version}/{}/terraform-provider-kiln_v{version}",

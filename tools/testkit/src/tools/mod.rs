@@ -298,6 +298,16 @@ pub fn kubectl() -> Result<PathBuf> {
     conda::KUBECTL.program("kubectl")
 }
 
+/// Returns a mirror with the test providers, built for Linux on this architecture.
+pub fn test_providers_for(architecture: &str) -> Result<PathBuf> {
+    go::build_for(&go::TEST_PROVIDERS, &format!("linux_{architecture}"))
+}
+
+/// Returns the path of the pinned `zig`, installing it if necessary.
+pub fn zig() -> Result<PathBuf> {
+    conda::ZIG.program("zig")
+}
+
 /// Returns the path of the pinned `cargo-deny`, installing it if necessary.
 pub fn cargo_deny() -> Result<PathBuf> {
     conda::CARGO_DENY.program("cargo-deny")

@@ -4,12 +4,10 @@ use std::collections::BTreeMap;
 
 use anyhow::{bail, ensure};
 use ashlar_api::Workspace;
+use ashlar_command::manifest::{self, Document, bullets, schema};
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 
-use crate::{
-    args::PreviewArgs,
-    manifest::{self, Document, bullets, schema},
-};
+use crate::args::PreviewArgs;
 
 /// The objects that a preview uses.
 pub(super) struct Manifests {

@@ -11,6 +11,7 @@ use std::{path::Path, process::ExitCode, sync::Arc};
 
 use anyhow::{bail, ensure};
 use ashlar_api::WorkspaceSpec;
+use ashlar_command::manifest::bullets;
 use ashlar_controller::{Preview, PreviewError};
 use ashlar_diag::Sources;
 use ashlar_provider::Redactor;
@@ -28,7 +29,6 @@ use crate::{
         inputs,
         workdir::{create_temp_dir, settings},
     },
-    manifest::bullets,
     state_store,
     ui::{Printer, diagnostics::redact_diags, messages, plan_text, progress},
 };

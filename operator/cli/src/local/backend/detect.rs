@@ -3,12 +3,11 @@
 use std::path::Path;
 
 use anyhow::{Context, bail};
+use ashlar_command::terraform::filter_by_block_type;
 use ashlar_config::{LocalBackend, read_root};
 use ashlar_diag::{Diags, Sources, Span};
 use ashlar_runner::read_config_files;
 use ashlar_value::Dialect;
-
-use crate::local::inputs;
 
 /// Which files to parse in search of a backend.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -36,7 +35,7 @@ fn detect_in_dialect(dir: &Path, dialect: Dialect, scope: Scope) -> anyhow::Resu
     let mut sources = Sources::new();
     let files = match scope {
         Scope::AllFiles => files,
-        Scope::BackendFiles => inputs::filter_by_block_type(&files, &["backend", "cloud"]),
+        Scope::BackendFiles => filter_by_block_type(&files, &["backend", "cloud"]),
     };
 
     let (root, diags) = read_root(&files, dialect, &mut sources);

@@ -15,6 +15,7 @@ use std::{
 };
 
 use anyhow::bail;
+use ashlar_command::terraform::data_dir;
 use ashlar_config::LocalBackend;
 use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_store::file::{DEFAULT, Workspaces};
@@ -61,7 +62,7 @@ pub(crate) fn without_unused_warning(diags: Diags, dir: &Path, backend_args: Bac
 
 /// The locations of a directory's states with this local backend, or with the defaults.
 fn layout(dir: &Path, backend: Option<&LocalBackend>) -> Workspaces {
-    let defaults = Workspaces::of(dir).with_data_dir(&super::paths::data_dir());
+    let defaults = Workspaces::of(dir).with_data_dir(&data_dir());
     let Some(LocalBackend {
         path, workspace_dir, ..
     }) = backend

@@ -10,16 +10,17 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use ashlar_command::terraform::data_dir;
 use ashlar_config::LocalBackend;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use crate::local::{paths, private_file};
+use crate::local::private_file;
 
 const RECORD_PATH: &str = ".ashlar/backend.json";
 
 /// The file in which `terraform init` records the backend.
 pub(super) fn terraform_record(dir: &Path) -> PathBuf {
-    dir.join(paths::data_dir()).join("terraform.tfstate")
+    dir.join(data_dir()).join("terraform.tfstate")
 }
 
 /// The arguments of a local backend block. Both are `None` if there is no block.

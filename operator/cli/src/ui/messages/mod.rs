@@ -8,9 +8,10 @@ mod events;
 mod plan;
 
 use ashlar_addr::{ActionInstance, InstanceKey, ResourceInstance};
+use ashlar_command::terraform::value_json;
 use ashlar_runner::Counts;
 use ashlar_state::State;
-use ashlar_value::{Value, json};
+use ashlar_value::json;
 use serde_json::{Map, Value as Json, json};
 
 pub(crate) use self::{
@@ -45,13 +46,6 @@ pub(crate) fn outputs(state: &State) -> Message {
         (name.to_string(), fields)
     });
     outputs_message(entries.collect())
-}
-
-/// Converts a known, unmarked value to JSON, without its type.
-pub(crate) fn value_json(value: &Value) -> anyhow::Result<Json> {
-    let encoded = json::encode(value, &value.ty())
-        .map_err(|error| anyhow::anyhow!("Failed to encode the output as JSON: {}", error.message))?;
-    Ok(serde_json::from_slice(&encoded)?)
 }
 
 fn outputs_message(outputs: Map<String, Json>) -> Message {

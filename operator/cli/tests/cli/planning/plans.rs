@@ -438,11 +438,8 @@ fn terraform_plan_files_are_recognized_and_rejected() {
 
 #[test]
 fn the_version_flag_identifies_the_build() {
-    let expected = format!(
-        "ashlar {} ({})\n",
-        env!("CARGO_PKG_VERSION"),
-        env!("ASHLAR_BUILD")
-    );
+    let expected = format!("ashlar {}\n", ashlar_command::VERSION);
+    assert!(expected.starts_with(concat!("ashlar ", env!("CARGO_PKG_VERSION"), " (")));
     assert_eq!(run_ok(project(MODULE).path(), &["--version"]), expected);
 }
 

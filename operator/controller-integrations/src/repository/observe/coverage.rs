@@ -13,8 +13,9 @@ use ashlar_controller_model::{
     previews::pull_request::{entry, verified},
     states::sharing::shares_with,
 };
-use ashlar_controller_reconciler::cluster::requests::{custom, outline};
+use ashlar_controller_reconciler::cluster::requests::custom;
 use ashlar_githost::same_repository;
+use ashlar_ownership::outline;
 
 use super::{
     origin::{FluxLocations, Origin},

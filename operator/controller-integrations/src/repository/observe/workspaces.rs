@@ -7,10 +7,11 @@ use std::{collections::BTreeSet, sync::Arc};
 use ashlar_api::{Repository, Source, Workspace, WorkspaceKey};
 use ashlar_controller_reconciler::cluster::{
     dependencies::dependents::{input_objects, output_objects},
-    requests::{custom, outline},
+    requests::custom,
     watches::index::ObjectKey,
 };
 use ashlar_githost::same_repository;
+use ashlar_ownership::outline;
 use ashlar_status::StatusView;
 use kube::ResourceExt;
 

@@ -10,6 +10,7 @@ use ashlar_controller_model::{
     kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef},
     reporting::message::api_error,
 };
+use ashlar_ownership::metadata::annotated_metadata;
 use ashlar_policy::Review;
 use jiff::Timestamp;
 use kube::{
@@ -23,7 +24,6 @@ use super::{admission, operations::ORIGINAL_UID};
 use crate::cluster::{
     requests::{
         api_errors::{failed_to, ignore_not_found},
-        identity::annotated_metadata,
         optional_kind::OptionalKind,
     },
     watches::index::ObjectKey,

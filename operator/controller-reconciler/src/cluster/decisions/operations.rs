@@ -1,8 +1,11 @@
 //! Reads and updates the Operations of a Workspace.
 
 use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationStatus};
-use ashlar_controller_model::kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef};
-use ashlar_controller_model::reporting::time::status_time;
+use ashlar_controller_model::{
+    kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef},
+    reporting::time::status_time,
+};
+use ashlar_ownership::metadata::annotated_metadata;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{
@@ -13,10 +16,7 @@ use serde::{Deserialize, Deserializer};
 use serde_json::json;
 
 use super::admission;
-use crate::cluster::{
-    requests::{identity::annotated_metadata, optional_kind::OptionalKind},
-    watches::index::ObjectKey,
-};
+use crate::cluster::{requests::optional_kind::OptionalKind, watches::index::ObjectKey};
 
 /// Holds the UID that an Operation or a PlanApproval had when the operator first saw it. A restored copy has another UID.
 pub const ORIGINAL_UID: &str = "ashlar.dev/original-uid";

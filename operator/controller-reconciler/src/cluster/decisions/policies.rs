@@ -2,12 +2,13 @@
 
 use ashlar_api::{PlanPolicy, PlanPolicySpec};
 use ashlar_controller_model::gate::policies::Policies;
+use ashlar_ownership::metadata::validated_metadata;
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
 use serde::Deserialize;
 
 use crate::cluster::{
-    requests::{api_errors::failed_to, identity::validated_metadata, optional_kind::OptionalKind},
+    requests::{api_errors::failed_to, optional_kind::OptionalKind},
     watches::index::ObjectKey,
 };
 

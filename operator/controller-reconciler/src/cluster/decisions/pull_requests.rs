@@ -4,12 +4,13 @@
 
 use ashlar_api::{PullRequest, PullRequestStatus};
 use ashlar_controller_model::previews::pull_request::verified;
+use ashlar_ownership::metadata::validated_metadata;
 use ashlar_store::kube::WorkspaceKeys;
 use kube::{Client, Resource, ResourceExt, api::ObjectMeta};
 use serde::Deserialize;
 
 use crate::cluster::{
-    requests::{api_errors::failed_to, custom, identity::validated_metadata},
+    requests::{api_errors::failed_to, custom},
     watches::index::ObjectKey,
 };
 

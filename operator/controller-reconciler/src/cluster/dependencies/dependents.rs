@@ -14,14 +14,12 @@ use ashlar_controller_model::{
     kubernetes::workspace_ref::WorkspaceRef,
     states::{origin, state_record::StateRecord},
 };
+use ashlar_ownership::outline;
 use ashlar_store::{StateOwner, kube::StateEntry};
 use kube::{Client, ResourceExt};
 
 use super::{key_of, readiness::explains_wait};
-use crate::cluster::{
-    requests::{api_errors::failed_to, outline},
-    state_users::list_states,
-};
+use crate::cluster::{requests::api_errors::failed_to, states::list_states};
 
 /// A Workspace in the dependency graph that orders destroys.
 #[derive(Clone)]

@@ -1,10 +1,8 @@
 //! Decides whether a dependency is ready for its dependents. Pure.
 
 use ashlar_api::{FINALIZER, Reason, Workspace, WorkspaceKey};
-use ashlar_controller_model::{
-    changes::change_set::{self, OUTPUT},
-    states::replica::awaits_comparison,
-};
+use ashlar_controller_model::changes::change_set::{self, OUTPUT};
+use ashlar_ownership::replica::awaits_comparison;
 use ashlar_status::{ReasonClass, StatusView, Wait};
 use kube::ResourceExt;
 

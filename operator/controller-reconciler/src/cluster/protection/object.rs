@@ -3,14 +3,13 @@
 use std::borrow::Cow;
 
 use ashlar_api::FINALIZER;
+use ashlar_ownership::metadata::annotated_metadata;
 use kube::{Resource, api::ObjectMeta};
 use serde::{
     Deserialize, Deserializer,
     de::{DeserializeOwned, Error},
 };
 use serde_json::value::RawValue;
-
-use crate::cluster::requests::identity::annotated_metadata;
 
 /// An object that may fail to decode as `K`. `K` can be `Identity`, the type for an object's metadata alone. Only the
 /// metadata is then requested from the API server.

@@ -6,7 +6,6 @@
 //! | `api_errors` | Ignores an error, or turns it into a message |
 //! | `identity` | Decodes only the name and version of an object |
 //! | `custom` | Reads Ashlar's kinds, and skips the objects that do not decode |
-//! | `outline` | Reads as much as possible of a Workspace that does not decode |
 //! | `optional_kind` | Lists a kind whose CRD or permissions may be missing |
 
 pub mod api_errors;
@@ -14,4 +13,3 @@ pub mod cache;
 pub mod custom;
 pub mod identity;
 pub(crate) mod optional_kind;
-pub mod outline;

@@ -20,14 +20,11 @@ use ashlar_controller_model::{
     },
 };
 use ashlar_controller_runs::run::elsewhere::{OwnState, StateEvidence};
+use ashlar_ownership::state_users::StateUsers;
 use ashlar_store::kube::{StateEntry, peek};
 
 use crate::{
-    cluster::{
-        events::Notice,
-        requests::api_errors::failed_to,
-        state_users::{StateUsers, list_states},
-    },
+    cluster::{events::Notice, requests::api_errors::failed_to, states::list_states},
     workspace::{context::Context, observe::Observed},
 };
 

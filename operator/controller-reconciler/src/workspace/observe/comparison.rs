@@ -9,9 +9,10 @@
 
 use ashlar_api::{Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    reporting::bookkeeping::{Bookkeeping, ReplicaComparison},
+    reporting::bookkeeping::Bookkeeping,
     run::{request::last_applied, run_state::Run},
 };
+use ashlar_ownership::replica::ReplicaComparison;
 use kube::ResourceExt;
 
 use crate::workspace::observation::Observation;
@@ -54,7 +55,7 @@ pub(crate) fn is_awaited(status: &WorkspaceStatus) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use ashlar_controller_model::states::replica::awaits_comparison;
+    use ashlar_ownership::replica::awaits_comparison;
     use serde_json::{Value, json};
 
     use super::*;

@@ -34,7 +34,7 @@ use crate::{
             tracker,
         },
         requests::{api_errors::failed_to, identity::Identity},
-        state_users::list_states,
+        states::list_states,
         watches::index::ObjectKey,
     },
     resolve::objects::flux_source_key,

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, Safeguards, Workspace, WorkspaceKey};
 use ashlar_controller_model::{sources::branch::Branch, states::state_record::StateRecord};
+use ashlar_ownership::outline;
 use ashlar_store::{Recovered, StateOwner};
 use kube::ResourceExt;
 
@@ -12,7 +13,7 @@ use crate::{
     cluster::{
         dependencies::{self, Blocker, Dependencies, Peer, dependents},
         gitops::intent::Intent,
-        requests::{api_errors::failed_to, outline},
+        requests::api_errors::failed_to,
     },
     workspace::context::Context,
 };

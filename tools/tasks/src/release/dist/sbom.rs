@@ -2,10 +2,10 @@
 //!
 //! It lists the same crates as the third-party notices. It has no timestamp, so it is reproducible.
 
+use ashlar_notices::Package;
 use serde_json::{Value, json};
 
 use super::VERSION;
-use crate::release::notices::Package;
 
 /// Describes the binary with the SHA-256 hash `digest`.
 pub(super) fn document(digest: &str, packages: &[Package]) -> Value {

@@ -10,8 +10,8 @@ use ashlar_testkit::process;
 
 use super::TAG;
 use super::images::Architecture;
+use super::plugins::Platform;
 use crate::release::dist::{self, CHART, CHECKSUMS, VERSION, checksums};
-use crate::release::notices;
 
 pub(super) const NOTES: &str = "notes.md";
 /// A krew index requires the file to have the name of the plugin.
@@ -53,10 +53,14 @@ impl Repository {
     }
 }
 
-/// Verifies the archives, and writes the krew manifest and the checksums of all files to upload.
-pub(super) fn write(directory: &Path, repository: &Repository, architectures: &[Architecture]) -> Result<()> {
+/// Verifies the archives, and writes those of the plugin, the krew manifest and the checksums of all files to upload.
+pub(super) fn write(
+    directory: &Path,
+    repository: &Repository,
+    architectures: &[Architecture],
+    plugins: &[Platform],
+) -> Result<()> {
     let mut files = vec![CHART.to_owned(), KREW.to_owned()];
-    let mut krew = krew_header(repository);
     for &architecture in architectures {
         let name = dist::base_name("linux", architecture.rust_name());
         let archive = format!("{name}.tar.gz");
@@ -66,13 +70,15 @@ pub(super) fn write(directory: &Path, repository: &Repository, architectures: &[
                 architecture.go_name()
             )
         })?;
-        krew += &krew_platform(
-            repository,
-            architecture,
-            &name,
-            &checksums::digest(&directory.join(&archive))?,
-        );
         files.extend([archive, format!("{name}.{}", dist::SBOM_EXTENSION)]);
+    }
+
+    let mut krew = krew_header(repository);
+    for &platform in plugins {
+        let archive = platform.package(directory)?;
+        let digest = checksums::digest(&directory.join(&archive))?;
+        krew += &krew_platform(platform, &repository.download(&archive), &digest);
+        files.push(archive);
     }
     fs::write(directory.join(KREW), krew).with_context(|| format!("cannot write {KREW}"))?;
     checksums::write(
@@ -101,21 +107,16 @@ spec:
     )
 }
 
-fn krew_platform(repository: &Repository, architecture: Architecture, name: &str, digest: &str) -> String {
+fn krew_platform(platform: Platform, uri: &str, digest: &str) -> String {
     format!(
         "    - selector:
-        matchLabels: {{os: linux, arch: {architecture}}}
+        matchLabels: {labels}
       uri: {uri}
       sha256: \"{digest}\"
-      bin: kubectl-ashlar
-      files:
-        - {{from: {name}/ashlar, to: kubectl-ashlar}}
-        - {{from: {name}/LICENSE, to: .}}
-        - {{from: {name}/{notices}, to: .}}
+      bin: {program}
 ",
-        architecture = architecture.go_name(),
-        uri = repository.download(&format!("{name}.tar.gz")),
-        notices = notices::FILE,
+        labels = platform.labels(),
+        program = platform.program(),
     )
 }
 
@@ -168,6 +169,7 @@ pub(super) fn upload(directory: &Path, repository: &Repository) -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::release::publish::plugins::{System, platforms};
 
     #[test]
     fn a_repository_is_a_plain_url() {
@@ -195,20 +197,33 @@ mod tests {
         }
         checksums::write(directory, &format!("{archive}.sha256"), &[&archive]).unwrap();
 
-        write(directory, &repository, &[Architecture::Arm64]).unwrap();
+        let plugins = platforms(&[System::Linux], &[Architecture::Amd64]);
+        let write_all = || write(directory, &repository, &[Architecture::Arm64], &plugins);
+        assert!(
+            write_all()
+                .unwrap_err()
+                .to_string()
+                .contains("the plugin is missing")
+        );
+        let built = directory.join("plugins/x86_64-unknown-linux-gnu/release/kubectl-ashlar");
+        dist::copy(&directory.join(CHART), &built).unwrap();
+        write_all().unwrap();
+
+        let plugin = format!("kubectl-ashlar-{VERSION}-x86_64-unknown-linux-gnu.tar.gz");
         assert_eq!(
             checksums::verify(directory, CHECKSUMS).unwrap(),
-            [CHART, KREW, &archive, &sbom]
+            [CHART, KREW, &archive, &sbom, &plugin]
         );
         let krew = fs::read_to_string(directory.join(KREW)).unwrap();
-        let uri = format!("uri: https://example.com/team/a/releases/download/{TAG}/{archive}\n");
-        for expected in ["arch: arm64}", &uri, "sha256: \"ba7816bf"] {
+        let uri = format!("uri: https://example.com/team/a/releases/download/{TAG}/{plugin}\n");
+        let digest = checksums::digest(&directory.join(&plugin)).unwrap();
+        for expected in ["{os: linux, arch: amd64}", &uri, &digest] {
             assert!(krew.contains(expected), "{krew}");
         }
 
         fs::write(directory.join(&archive), "abd").unwrap();
         for architecture in [Architecture::Amd64, Architecture::Arm64] {
-            let error = write(directory, &repository, &[architecture]).unwrap_err();
+            let error = write(directory, &repository, &[architecture], &[]).unwrap_err();
             assert!(error.to_string().contains("is missing or damaged"));
         }
     }

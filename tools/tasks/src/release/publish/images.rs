@@ -16,7 +16,7 @@ use crate::release::notices;
 /// The published stages of the Dockerfile, each with the suffix of its tag.
 const STAGES: [(&str, &str); 2] = [("operator", ""), ("shell", "-shell")];
 
-#[derive(Clone, Copy, clap::ValueEnum)]
+#[derive(Clone, Copy, PartialEq, clap::ValueEnum)]
 pub(super) enum Architecture {
     Amd64,
     Arm64,

@@ -9,6 +9,7 @@ mod tests;
 use anyhow::{Result, ensure};
 
 use super::work::Work;
+use crate::testing::platform::Check;
 
 /// The name of the part that builds the release binary.
 pub(super) const BUILD: &str = "release-build";
@@ -70,6 +71,7 @@ pub(super) fn all(options: Campaigns) -> Vec<Part> {
     ];
     parts.extend(ignored::parts());
     parts.extend(scenarios(options.size));
+    parts.extend(platforms());
     parts.extend(written_stories());
     parts.extend(campaigns(options));
     parts.extend(comparisons(options));
@@ -129,6 +131,42 @@ fn scenarios(size: Size) -> [Part; 2] {
             },
         ),
     ]
+}
+
+fn platforms() -> [Part; 6] {
+    [
+        (
+            "plugin-targets",
+            "Type-check the plugin for macOS and Windows",
+            Check::PluginTargets,
+        ),
+        (
+            "plugin-windows",
+            "The Windows plugin under Wine",
+            Check::PluginWindows,
+        ),
+        (
+            "plugin-install",
+            "The plugin from `cargo install --git`",
+            Check::PluginInstall,
+        ),
+        (
+            "dockerfile",
+            "Every stage of the Dockerfile, and the tutorial with its image. Needs root",
+            Check::Dockerfile,
+        ),
+        (
+            "kernels",
+            "The sandbox and the operator on four kernels, with cgroup v2. Needs root",
+            Check::Kernels,
+        ),
+        (
+            "arm",
+            "The recorded Terraform cases and the operator on arm64. Needs root",
+            Check::Arm64,
+        ),
+    ]
+    .map(|(name, description, check)| part(name, description, Work::Platform(check)))
 }
 
 fn written_stories() -> [Part; 4] {

@@ -18,6 +18,7 @@ use crate::comparison::oracle;
 use crate::release::dist;
 use crate::step::{self, Run, Skipped};
 use crate::supervise;
+use crate::testing::platform::Check;
 use crate::testing::suite::{Suite, Values};
 use crate::testing::{e2e, node};
 
@@ -48,6 +49,8 @@ pub(super) enum Work {
     Comparison(String),
     /// Compares the built-in functions with Terraform and OpenTofu.
     Functions,
+    /// Runs a check of `cargo xtask platform`.
+    Platform(Check),
     /// Runs all fuzz targets.
     Fuzz,
 }
@@ -69,6 +72,7 @@ impl Work {
     pub(super) fn needs_binary(&self) -> bool {
         match self {
             Self::Build | Self::Comparison(_) | Self::Functions | Self::Fuzz => false,
+            Self::Platform(check) => check.needs_binary(),
             Self::Archive
             | Self::IgnoredTests { .. }
             | Self::ScenariosWithJobs(_)
@@ -94,6 +98,7 @@ impl Work {
             Self::Chaos(arguments) => supervised(run, &campaign(&format!("chaos {arguments}"), binary)?),
             Self::Comparison(arguments) => count_cases(run, &comparison(arguments)?),
             Self::Functions => functions(run),
+            Self::Platform(check) => check.run(run, binary),
             Self::Fuzz => supervised(run, &task("fuzz")?),
         }
     }

@@ -64,8 +64,10 @@ const SCENARIOS: [&str; 10] = [
 /// The upgrade tests of the oldest and the latest release.
 pub(super) const UPGRADES: &str = "(binary(=upgrade) & test(/upgrade_(v1|285c6666)_/))";
 
+/// The list of the recorded cases that cannot pass yet.
+pub(crate) const PENDING: &str = "tests/oracle/pending.txt";
 /// The suites of recorded cases, with their directories.
-const RECORDED: [(&str, &str); 9] = [
+pub(crate) const RECORDED: [(&str, &str); 9] = [
     ("syntax", "tests/oracle/syntax"),
     ("wire", "tests/oracle/wire"),
     ("expressions", "tests/oracle/expressions"),
@@ -105,7 +107,7 @@ pub(super) fn stages() -> Vec<Stage> {
         let name = cases.rsplit('/').next().unwrap_or(cases);
         conformance(
             &format!("recorded {name}"),
-            &format!("{suite} {cases} --pending tests/oracle/pending.txt"),
+            &format!("{suite} {cases} --pending {PENDING}"),
         )
     }));
     let upgrades = Suite {

@@ -10,13 +10,13 @@
 
 use std::collections::HashMap;
 
+use ashlar_ownership::metadata::validated_metadata;
 use bytes::Bytes;
 use kube::api::ObjectMeta;
 use quick_cache::{Weighter, unsync::Cache};
 use serde::Deserialize;
 
 use super::path::ApiPath;
-use crate::cluster::requests::identity::validated_metadata;
 
 const CAPACITY_BYTES: u64 = 32 << 20;
 /// The memory that is assumed for a stored response in addition to its body.

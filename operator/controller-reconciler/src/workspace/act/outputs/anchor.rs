@@ -33,6 +33,7 @@ use ashlar_controller_model::{
     reporting::message::{api_error, format_errors},
     states::state_record::StateRecord,
 };
+use ashlar_ownership::outline;
 use ashlar_store::kube::{Slot, owner_of};
 use k8s_openapi::{
     NamespaceResourceScope,
@@ -50,11 +51,8 @@ use super::handover::OUTPUTS_OF;
 use crate::{
     cluster::{
         dependencies::dependents::secret_of,
-        requests::{
-            api_errors::{failed_to, ignore_not_found},
-            outline,
-        },
-        state_users::list_states,
+        requests::api_errors::{failed_to, ignore_not_found},
+        states::list_states,
     },
     workspace::{
         act::ownerless::has_orphaned_run,

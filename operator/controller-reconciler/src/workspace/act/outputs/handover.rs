@@ -12,6 +12,7 @@ use ashlar_controller_model::{
     kubernetes::{field_manager::post_params, workspace_ref::WorkspaceRef},
     reporting::message::api_error,
 };
+use ashlar_ownership::outline;
 use k8s_openapi::{
     NamespaceResourceScope,
     api::core::v1::{ConfigMap, Secret},
@@ -19,10 +20,7 @@ use k8s_openapi::{
 use kube::{Api, Client, Resource, ResourceExt};
 use serde::{Serialize, de::DeserializeOwned};
 
-use crate::{
-    cluster::requests::outline,
-    workspace::{context::Context, observe::Observed, read::neighbors::state_sharers},
-};
+use crate::workspace::{context::Context, observe::Observed, read::neighbors::state_sharers};
 
 /// An annotation of an output object, with the name of the Workspace that writes it. Unlike the owner reference, the
 /// annotation is still valid after a restore from a backup.

@@ -12,13 +12,13 @@ use ashlar_controller_model::{
     reporting::message::{api_error, format_errors},
     run::job::{self, key},
     states::{
-        replica::awaits_comparison,
         sharing::{
             OutputsQuery, OutputsResponse, ProducerStatus, StateName, StateOutputs, is_current, shares_with,
         },
         state_record::StateRecord,
     },
 };
+use ashlar_ownership::replica::awaits_comparison;
 use ashlar_port::{ClusterAccess, RemoteStateLocation, StopFlag};
 use ashlar_runner::until_stopped;
 use ashlar_store::kube::{SecretStates, Slot, StateEntry};

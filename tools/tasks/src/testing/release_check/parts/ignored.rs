@@ -2,6 +2,7 @@
 
 use super::{Part, part};
 use crate::testing::e2e::ARGO_CD_TESTS;
+use crate::testing::platform::TUTORIAL;
 use crate::testing::release_check::work::{Fixture, Work};
 
 /// The ignored tests of one part.
@@ -68,7 +69,8 @@ const GROUPS: [Group; 8] = [
 
 pub(super) fn parts() -> Vec<Part> {
     let mut parts = Vec::new();
-    let mut exclusions = String::new();
+    // The part that builds the Dockerfile runs this test.
+    let mut exclusions = format!(" & !({TUTORIAL})");
     for group in GROUPS {
         let work = Work::IgnoredTests {
             fixture: group.fixture,

@@ -1,0 +1,193 @@
+//! The options that refer to credentials. The manifest contains only the names of Secrets and their keys.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, ensure};
+use ashlar_port::is_credential_variable;
+use k8s_openapi::api::core::v1::Secret;
+use kube::{Api, Client};
+use serde_json::{Value as Json, json};
+
+use super::{module::RootModule, note::Note};
+use crate::{
+    cluster::api_error,
+    generated::{compact, is_variable_name},
+    names,
+};
+
+const CLOUDS: [Cloud; 4] = [
+    Cloud {
+        provider: "aws",
+        backend: Some("s3"),
+        variable_prefix: "AWS_",
+    },
+    Cloud {
+        provider: "google",
+        backend: Some("gcs"),
+        variable_prefix: "GOOGLE_",
+    },
+    Cloud {
+        provider: "azurerm",
+        backend: Some("azurerm"),
+        variable_prefix: "ARM_",
+    },
+    Cloud {
+        provider: "tfe",
+        backend: None,
+        variable_prefix: "TFE_",
+    },
+];
+
+/// A provider and a backend that read their credentials from the same environment variables.
+struct Cloud {
+    provider: &'static str,
+    backend: Option<&'static str>,
+    variable_prefix: &'static str,
+}
+
+#[derive(clap::Args)]
+#[command(next_help_heading = "Credential options")]
+pub(super) struct CredentialArgs {
+    /// Secret whose keys become environment variables of the providers and the backend. Repeat for several.
+    ///
+    /// Unless you list the keys, the command reads the Secret to find them.
+    #[arg(long, value_name = "SECRET[:KEY,...]")]
+    env_from: Vec<String>,
+    /// Environment variable that is not a credential, such as a region. Repeat for several.
+    #[arg(long, value_name = "NAME=VALUE")]
+    env: Vec<String>,
+    /// Secret whose keys are input variables. Repeat for several.
+    #[arg(long, value_name = "SECRET", value_parser = names::parse)]
+    pub(super) vars_from: Vec<String>,
+    /// Name of a ProviderConfig, or `ClusterProviderConfig/NAME`. Repeat for several.
+    #[arg(long, value_name = "NAME")]
+    pub(super) provider_config: Vec<String>,
+    /// ServiceAccount that the Workspace acts as.
+    #[arg(long, value_name = "NAME", value_parser = names::parse)]
+    pub(super) service_account: Option<String>,
+    /// AWS role to assume with a token of the ServiceAccount.
+    #[arg(long, value_name = "ARN", requires = "service_account")]
+    aws_role: Option<String>,
+}
+
+impl CredentialArgs {
+    /// Completes each `--env-from` that is only a Secret's name to `SECRET:KEY,...`, by reading that Secret. If there is no such
+    /// option, the cluster is not contacted.
+    pub(super) async fn read_keys(
+        &mut self,
+        client: impl Future<Output = anyhow::Result<Client>>,
+    ) -> anyhow::Result<()> {
+        let options = self.env_from.iter_mut();
+        let incomplete: Vec<_> = options.filter(|option| names::parse(option).is_ok()).collect();
+        if incomplete.is_empty() {
+            return Ok(());
+        }
+
+        let client = client.await?;
+        let api = Api::<Secret>::default_namespaced(client.clone());
+        let namespace = client.default_namespace();
+        for name in incomplete {
+            let secret = api.get(name).await.map_err(api_error).with_context(|| {
+                format!("Failed to read the keys of Secret \"{namespace}/{name}\" (create it, or list them without reading it: \
+             --env-from {name}:KEY,KEY)")
+            })?;
+            let keys: Vec<_> = secret.data.unwrap_or_default().into_keys().collect();
+            *name = format!("{name}:{}", keys.join(","));
+        }
+        Ok(())
+    }
+
+    /// The entries of `spec.env`, by name.
+    pub(super) fn env(&self) -> anyhow::Result<BTreeMap<String, Json>> {
+        let mut env = BTreeMap::new();
+        for option in &self.env_from {
+            let parts = option
+                .split_once(':')
+                .filter(|(name, _)| names::parse(name).is_ok());
+            let (secret, keys) = parts.context("--env-from expects SECRET or SECRET:KEY,KEY.")?;
+            for key in keys.split(',') {
+                ensure!(
+                    is_variable_name(key),
+                    "Secret {secret:?} needs keys that are names of environment variables, such as \
+             AWS_ACCESS_KEY_ID. To use only some keys, pass --env-from {secret}:KEY,KEY."
+                );
+                let reference = json!({"secretKeyRef": {"name": secret, "key": key}});
+                env.insert(key.to_owned(), json!({"name": key, "valueFrom": reference}));
+            }
+        }
+
+        let role = self.aws_role.as_ref().map(|role| format!("AWS_ROLE_ARN={role}"));
+        for option in self.env.iter().chain(&role) {
+            let parts = option.split_once('=').filter(|(name, _)| is_variable_name(name));
+            let (name, value) = parts.context("--env expects NAME=VALUE.")?;
+            let is_harmless_value = matches!(value, "" | "true" | "false");
+            ensure!(
+                is_harmless_value || !(is_credential_variable(name) || embeds_credentials(value)),
+                "--env: {name} may contain a credential. Store it in a Secret under that key, and pass \
+             --env-from SECRET."
+            );
+            env.insert(name.to_owned(), json!({"name": name, "value": value}));
+        }
+        Ok(env)
+    }
+
+    /// Returns `spec.credentialFiles`.
+    pub(super) fn files(&self) -> Json {
+        if self.aws_role.is_none() {
+            return Json::Null;
+        }
+        let token = json!({"audience": "sts.amazonaws.com"});
+        json!([{"name": "aws-token", "env": "AWS_WEB_IDENTITY_TOKEN_FILE", "serviceAccountToken": token}])
+    }
+
+    /// Returns `spec.providers`.
+    pub(super) fn providers(&self) -> Json {
+        let references = self
+            .provider_config
+            .iter()
+            .map(|option| match option.split_once('/') {
+                Some((kind, name)) => json!({"kind": kind, "name": name}),
+                None => json!({"name": option}),
+            });
+        compact([("configRefs", references.collect())])
+    }
+
+    /// One line for each cloud that the module uses without credentials.
+    pub(super) fn missing(&self, module: &RootModule, env: &BTreeMap<String, Json>) -> Vec<Note> {
+        let is_supplied = |prefix: &str| {
+            !self.provider_config.is_empty()
+                || env.keys().any(|name| {
+                    name.starts_with(prefix) && (is_credential_variable(name) || name == "AWS_ROLE_ARN")
+                })
+        };
+
+        let mut notes = Vec::new();
+        for Cloud {
+            provider,
+            backend,
+            variable_prefix,
+        } in CLOUDS
+        {
+            let uses_backend = backend.is_some() && module.backend.as_deref() == backend;
+            let is_used = uses_backend || module.providers.contains(provider);
+            if is_used && !is_supplied(variable_prefix) {
+                let text = format!(
+                    "The Workspace has no credentials for {provider}. Pass --env-from with a Secret of \
+                     {variable_prefix}* variables, or --provider-config."
+                );
+                notes.push(Note::need(format!("credentials: {provider}"), text));
+            }
+        }
+        notes
+    }
+}
+
+/// Whether a value has a URL with a user, query or fragment, a private key, or the external ID of an AWS role.
+pub(super) fn embeds_credentials(value: &str) -> bool {
+    value
+        .split_once(':')
+        .is_some_and(|(_, rest)| rest.contains(['@', '?', '#']))
+        || ["PRIVATE KEY", "external_id"]
+            .iter()
+            .any(|marker| value.contains(marker))
+}

@@ -1,0 +1,208 @@
+//! Converts a Terragrunt unit to a Workspace manifest. `render` has Terragrunt evaluate the unit, and `trace`
+//! determines which of the resulting values can be printed in the manifest.
+//!
+//! A *unit* is a directory with a `terragrunt.hcl`. A value is *public*, and is printed, only if it can be traced to
+//! committed files. Any other value may be a secret, and is *withheld*. In its place, the Workspace gets a reference to
+//! a Secret, a placeholder, or a required variable. That prevents a plan until the user supplies the value.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `render`, `placeholders` | Running `terragrunt render`, with stand-ins for the outputs of dependencies |
+//! | `trace`, `provenance`, `vocabulary` | Determining where each value comes from, and so whether it is public |
+//! | `unit` | The rendered values together with their provenance |
+//! | `redact` | Finding the withheld parts of a string |
+//! | `source`, `remote_state` | `spec.source` and `spec.state.backend` |
+//! | `workdir`, `generate` | `spec.source.extraFiles`: the files that Terragrunt copies and generates |
+//! | `inputs`, `variables` | The value of each variable, and its entry in `spec.variables` or `spec.env` |
+//! | `advice`, `paths` | Notes about what is not converted, and helpers for paths |
+
+mod advice;
+mod generate;
+mod inputs;
+mod paths;
+mod placeholders;
+mod provenance;
+mod redact;
+mod remote_state;
+mod render;
+mod source;
+mod system;
+#[cfg(test)]
+mod tests;
+mod trace;
+mod unit;
+mod variables;
+mod vocabulary;
+mod workdir;
+
+use std::{env, path::Path};
+
+use anyhow::ensure;
+use ashlar_config::is_config;
+use ashlar_diag::Sources;
+use ashlar_syntax::Body;
+use ashlar_value::Dialect;
+use serde_json::{Value as Json, json};
+
+use self::{
+    inputs::{Inputs, Precedence},
+    paths::CONFIG_FILE,
+    unit::Unit,
+    workdir::Workdir,
+};
+use super::{checkout::Checkout, environment::Environment, module::RootModule, note::Note, stack::Stack};
+
+/// Whether the directory is a unit that Terragrunt runs. A `terragrunt.hcl` can also be a shared file that only exists
+/// for other units to include.
+pub(super) fn is_unit(checkout: &Checkout) -> bool {
+    if !checkout.tracks(CONFIG_FILE) {
+        return checkout.tracks("terragrunt.hcl.json");
+    }
+
+    let body =
+        |file: &str| trace::parse(&checkout.directory.join(file), &mut Sources::new()).unwrap_or_default();
+    let has_include = |body: &Body| body.blocks_of("include").next().is_some();
+    let own = body(CONFIG_FILE);
+    // A file with an `include` block is a unit, because Terragrunt does not allow an included file to have one.
+    if has_include(&own) {
+        return true;
+    }
+
+    let suffix = format!("/{CONFIG_FILE}");
+    let nested: Vec<_> = checkout.files().filter(|file| file.ends_with(&suffix)).collect();
+    if nested.is_empty() {
+        return true;
+    }
+
+    // This directory has other units below it, which may include its file. It counts as a unit only if it has a module,
+    // and none of the nested units has an `include` block.
+    let has_source = own
+        .blocks_of("terraform")
+        .any(|block| block.body.attribute("source").is_some());
+    let has_module = has_source
+        || checkout
+            .own_files()
+            .any(|file| is_config(file, Dialect::OpenTofu));
+    has_module && !nested.iter().any(|file| has_include(&body(file)))
+}
+
+/// Renders a unit, and converts it to a stack, which is the content of one Workspace.
+///
+/// `git` is `spec.source.git` for the checkout, and `secret` names the Secret for withheld inputs.
+/// `has_workspace_option` is whether the user passed `--terraform-workspace`.
+pub(super) fn convert(
+    checkout: &Checkout,
+    git: &Json,
+    dialect: Option<Dialect>,
+    notes: &mut Vec<Note>,
+    secret: Option<&str>,
+    has_workspace_option: bool,
+) -> anyhow::Result<Stack> {
+    ensure!(
+        checkout.tracks(CONFIG_FILE),
+        "Secrets cannot be traced in terragrunt.hcl.json. Rewrite it as {CONFIG_FILE}."
+    );
+
+    let context = trace::Context {
+        unit: checkout,
+        environment: &|name| match name {
+            "PWD" => checkout.directory.to_str().map(str::to_owned),
+            _ => env::var(name).ok(),
+        },
+    };
+    let rendered = render::render(checkout, &trace::trace(context))?;
+    // The unit is traced again, because a command that ran during rendering may have written a file that the unit
+    // reads.
+    let unit = Unit {
+        checkout,
+        git,
+        rendered,
+        has_workspace_option,
+        trace: trace::trace(context),
+        ambient: env::vars_os()
+            .filter_map(|(name, _)| name.into_string().ok())
+            .collect(),
+    };
+
+    let program = env::var("TG_TF_PATH")
+        .or_else(|_| env::var("TERRAGRUNT_TFPATH"))
+        .unwrap_or_default();
+    to_stack(&unit, dialect.or(dialect_of(&program)), secret, notes)
+}
+
+fn to_stack(
+    unit: &Unit,
+    dialect: Option<Dialect>,
+    secret: Option<&str>,
+    notes: &mut Vec<Note>,
+) -> anyhow::Result<Stack> {
+    let (mut source, module) = source::convert(unit, notes);
+    let mut workdir = Workdir::new(module);
+    workdir.copy_unit(unit, notes);
+    let extracted = generate::convert(unit, &mut workdir, notes)?;
+    let backend_type = remote_state::select(unit, &mut workdir, notes);
+    let mut inputs = Inputs::collect(unit, &mut workdir, notes);
+    for (name, provenance) in extracted.variables {
+        inputs.set(&name, Json::Null, provenance, Precedence::AboveFiles);
+    }
+
+    let dialect = dialect.or_else(|| dialect_of(unit.rendered["terraform_binary"].as_str()?));
+    let mut module = match &workdir.module {
+        Some(checkout) => RootModule::read(checkout, &workdir.files, dialect, notes)?,
+        None => RootModule::from_extra_files(&workdir.files, dialect)?,
+    };
+    // Each *guard* is a required variable that stands for a withheld file. If the module seems to have no backend
+    // block, the block may be in such a file.
+    if !workdir.guards.is_empty() && module.backend.is_none() {
+        module.backend = remote_state::generated_type(unit).map(str::to_owned);
+    }
+
+    let backend = remote_state::convert(unit, backend_type, extracted.backend, &mut module, notes);
+    let dependencies = unit.dependencies(notes);
+    let secret = secret.map_or_else(
+        || format!("{}-inputs", unit.workspace_name(unit.checkout)),
+        str::to_owned,
+    );
+    let writer = variables::Writer {
+        unit,
+        dependencies: &dependencies,
+        secret: &secret,
+        dialect: module.dialect,
+    };
+    let (variables, env) = writer.write(&mut inputs, &mut workdir, notes);
+
+    module.required_variables.retain(|name| {
+        !inputs.values.contains_key(name) && !inputs.in_files.contains(name) && !workdir.guards.contains(name)
+    });
+    advice::note_unseen_inputs(unit, notes);
+    advice::advise(unit, &dependencies, notes);
+
+    if !workdir.files.is_empty() {
+        source["extraFiles"] = json!(workdir.files);
+    }
+    Ok(Stack {
+        checkout: workdir.module.unwrap_or_else(|| unit.checkout.clone()),
+        module,
+        source,
+        environment: Environment {
+            variable_files: inputs.variable_files,
+            backend,
+            terraform_workspace: inputs.terraform_workspace,
+        },
+        variables,
+        env,
+        depends_on: dependencies
+            .workspaces
+            .iter()
+            .map(|name| json!({"name": name}))
+            .collect(),
+    })
+}
+
+fn dialect_of(program: &str) -> Option<Dialect> {
+    let name = Path::new(program).file_name()?.to_str()?;
+    let dialects = [("tofu", Dialect::OpenTofu), ("terraform", Dialect::Terraform)];
+    dialects
+        .into_iter()
+        .find_map(|(word, dialect)| name.contains(word).then_some(dialect))
+}
