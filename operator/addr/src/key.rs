@@ -2,6 +2,8 @@
 
 use std::{fmt, sync::Arc};
 
+use ashlar_diag::is_printable;
+
 /// Identifies one instance of a resource or module call.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum InstanceKey {
@@ -48,14 +50,4 @@ fn write_escaped(mut text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         text = &text[offset + c.len_utf8()..];
     }
     f.write_str(text)
-}
-
-/// Whether `c` is a letter, mark, number, punctuation, symbol or the ASCII space. Terraform escapes all other characters.
-pub(crate) fn is_printable(c: char) -> bool {
-    if c.is_ascii() {
-        return !c.is_ascii_control();
-    }
-    // `escape_debug` applies the same rule, so `c` is printable if it stays one character. The leading space is needed
-    // because `escape_debug` also escapes a combining mark at the start of a string.
-    String::from_iter([' ', c]).escape_debug().count() == 2
 }

@@ -2,7 +2,9 @@
 
 use std::{fmt, sync::Arc};
 
-use crate::key::{InstanceKey, is_printable};
+use ashlar_diag::is_printable;
+
+use crate::key::InstanceKey;
 
 /// An invalid address.
 #[derive(Clone, Debug, PartialEq, Eq)]

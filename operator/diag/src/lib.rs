@@ -12,6 +12,7 @@
 //! | `source` | Files, spans, and their lines and columns |
 //! | `json` | Strings and positions in JSON files |
 //! | `encoding` | Decodes files that are not valid UTF-8 |
+//! | `printable` | The characters that Terraform does not escape |
 //!
 //! A module imports only modules below it in this table.
 //!
@@ -23,6 +24,7 @@ mod diagnostic;
 mod encoding;
 pub mod json;
 mod kind;
+mod printable;
 mod render;
 mod source;
 
@@ -31,5 +33,6 @@ pub use compat::*;
 pub use diagnostic::{Diag, Diags, ReferencedValue, Severity};
 pub use encoding::{decode, display_text, invalid_byte, is_invalid_byte};
 pub use kind::DiagKind;
+pub use printable::is_printable;
 pub use render::{Style, render, render_unframed};
 pub use source::{FileId, LineColumn, Source, SourceRange, Sources, Span};

@@ -4,11 +4,10 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use ashlar_diag::is_printable;
 use ashlar_syntax::is_identifier;
 use ashlar_value::{Data, Value};
 use unicode_segmentation::UnicodeSegmentation;
-
-use super::value::is_printable;
 
 /// Returns an expression that evaluates to this value, which must be wholly known.
 pub fn source_text(value: &Value) -> String {

@@ -6,6 +6,7 @@
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
+use ashlar_diag::is_printable;
 use ashlar_value::{Data, Mark, Type, Value, ops};
 
 /// Formats a value in the configuration language, without a final newline.
@@ -133,15 +134,6 @@ fn push_escaped(quoted: &mut String, c: char) {
         ..='\x7f' => _ = write!(quoted, "\\x{code:02x}"),
         '\u{80}'..='\u{ffff}' => _ = write!(quoted, "\\u{code:04x}"),
         _ => _ = write!(quoted, "\\U{code:08x}"),
-    }
-}
-
-/// Approximates Go's `unicode.IsPrint` with the characters that Rust does not escape. A space is the only printable
-/// whitespace.
-pub(crate) fn is_printable(c: char) -> bool {
-    match c {
-        ' ' | '\'' => true,
-        _ => !c.is_whitespace() && c.escape_debug().count() == 1,
     }
 }
 

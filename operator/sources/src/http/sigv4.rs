@@ -3,6 +3,7 @@
 use ashlar_net::address::Address;
 use reqsign_aws_v4::{Credential, RequestSigner};
 use reqsign_core::{Context, SignRequest};
+use reqsign_crypto_rustcrypto::RustCryptoProvider;
 use sha2::{Digest, Sha256};
 
 use super::Request;
@@ -42,9 +43,10 @@ pub(crate) async fn sign(
     let (mut parts, ()) = unsigned.body(()).map_err(|_| invalid())?.into_parts();
     parts.headers.extend(request.headers.clone());
 
-    // An empty context has no environment, files or network, so it cannot find the operator's own identity.
+    // This context has no environment, files or network, so it cannot find the operator's own identity.
+    let context = Context::new().with_crypto(RustCryptoProvider);
     RequestSigner::new(service, region)
-        .sign_request(&Context::new(), &mut parts, Some(&credential), None)
+        .sign_request(&context, &mut parts, Some(&credential), None)
         .await
         .map_err(|_| invalid())?;
     request.headers = parts.headers;

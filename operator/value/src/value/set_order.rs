@@ -8,6 +8,8 @@
 
 use std::{cmp::Ordering, collections::HashSet, fmt::Write};
 
+use ashlar_diag::is_printable;
+
 use crate::{Data, Marks, Value};
 
 /// Returns the sorted, distinct, unmarked elements and the union of their marks. The first of any duplicates is
@@ -176,13 +178,4 @@ fn write_quoted(text: &str, key: &mut String) {
         };
     }
     key.push('"');
-}
-
-/// Whether Go prints the character unescaped. Rust's `escape_debug` agrees, except that it escapes a leading combining
-/// mark, so the character is tested after a letter.
-fn is_printable(c: char) -> bool {
-    let mut text = [0; 5];
-    text[0] = b'a';
-    let length = c.encode_utf8(&mut text[1..]).len();
-    std::str::from_utf8(&text[..=length]).is_ok_and(|text| text.escape_debug().nth(1) == Some(c))
 }

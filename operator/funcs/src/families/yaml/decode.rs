@@ -11,7 +11,7 @@
 use std::{borrow::Cow, collections::HashMap, sync::Arc};
 
 use ashlar_value::{Dialect, Type, Value, convert};
-use saphyr_parser::{Event, Marker, Parser, ScalarStyle, Span, Tag};
+use saphyr_parser::{Event, Marker, ParseOptions, Parser, ScalarStyle, Span, Tag};
 
 use super::scalar::{self, Scalar};
 use crate::{error::NEEDS_OPENTOFU, support::explain};
@@ -31,7 +31,9 @@ pub(super) fn decode(text: &str, dialect: Dialect) -> Result<Value, String> {
     };
 
     let mut end = Marker::default();
-    for event in Parser::new_from_str(&text) {
+    // The builder limits the depth, because it also counts that of aliases.
+    let options = ParseOptions::default().max_block_depth(usize::MAX);
+    for event in Parser::new_from_str_with_options(&text, options) {
         let (event, span) = event.map_err(|error| locate(*error.marker(), error.info()))?;
         let completed = builder
             .accept(event, span)
