@@ -1,17 +1,15 @@
 //! Runs a command on a Tokio runtime, and ends the process with an explanation if it cannot get the threads that it needs.
 //!
-//! Tokio returns no error when the operating system refuses a thread:
+//! Once its workers have started, Tokio returns no error when the operating system refuses a thread:
 //!
-//! - If that happens while Tokio starts its workers, Tokio panics, and then waits forever for the workers that it has
-//!   already started.
 //! - If the blocking pool has no thread at all, Tokio panics in the task that needed one.
 //! - If the blocking pool has only busy threads, Tokio leaves the work in the pool's queue, and tries again only when
 //!   more work arrives. The stalled work can be a name lookup, a write of the state, or the scheduler of a worker that
 //!   has called `block_in_place`.
 //!
-//! A panic hook handles the first case. A watchdog occupies one thread of the pool, which rules out the second case.
-//! The watchdog also detects the third case. The hook and the watchdog both exit without unwinding, so the state is
-//! recovered from its journal as after a crash.
+//! A watchdog occupies one thread of the pool, which rules out the first case, and it detects the second. A panic hook
+//! handles the case that the watchdog itself gets no thread. The hook and the watchdog both exit without unwinding, so the
+//! state is recovered from its journal as after a crash.
 //!
 //! Every front end runs under this module, so that no process hangs or panics for lack of a thread. Other threads come from
 //! `thread::Builder`, and its error is handled.
@@ -28,8 +26,8 @@ use std::{
     time::Duration,
 };
 
-use anyhow::Context as _;
-use ashlar_port::{PID_LIMIT_HINT, THREAD_STACK};
+use anyhow::anyhow;
+use ashlar_port::{PID_LIMIT_HINT, THREAD_STACK, explain_spawn_error};
 use tokio::{runtime::Builder, task::spawn_blocking};
 
 /// The panic messages of Tokio and of `std::thread::spawn` for a thread that cannot be created.
@@ -82,11 +80,12 @@ pub fn block_on<T>(
     command: impl Future<Output = T>,
 ) -> anyhow::Result<T> {
     exit_on_spawn_panic(report);
-    let runtime = role
-        .builder()
-        .enable_all()
-        .build()
-        .context("Failed to start the async runtime")?;
+    let runtime = role.builder().enable_all().build().map_err(|error| {
+        anyhow!(
+            "Failed to start the async runtime: {}.",
+            explain_spawn_error(error)
+        )
+    })?;
 
     // The watchdog ends when `running` is dropped. `running` is declared after the runtime, so that a panic drops it
     // before the runtime. Otherwise, dropping the runtime would wait for the watchdog forever.
