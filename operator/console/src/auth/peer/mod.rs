@@ -81,8 +81,12 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "needs lsof, which CI does not install"]
     fn lsof_finds_only_the_connecting_socket() -> io::Result<()> {
+        if ashlar_testkit::process::find("lsof").is_none() {
+            ashlar_testkit::skip::report("needs lsof");
+            return Ok(());
+        }
+
         let listener = TcpListener::bind("127.0.0.1:0")?;
         let stream = TcpStream::connect(listener.local_addr()?)?;
         let ports = [stream.local_addr()?.port(), listener.local_addr()?.port()];
