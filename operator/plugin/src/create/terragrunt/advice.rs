@@ -78,6 +78,14 @@ pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
         ));
     }
 
+    if unit.trace.ignores_autoinclude {
+        notes.push(Note::need(
+            "Terragrunt 1.1",
+            "Your Terragrunt ignores terragrunt.autoinclude.hcl, so its settings were not converted. If the unit \
+             usually runs with Terragrunt 1.1 or later, run this command again with that version.",
+        ));
+    }
+
     // `rest` has the origins of the inputs whose names could not be determined from the configuration.
     let inputs = unit.trace.config.get("inputs").as_object();
     if inputs

@@ -46,7 +46,7 @@ use serde_json::{Value as Json, json};
 
 use self::{
     inputs::{Inputs, Precedence},
-    paths::CONFIG_FILE,
+    paths::{AUTOINCLUDE_FILE, CONFIG_FILE, JSON_CONFIG_FILE},
     unit::Unit,
     workdir::Workdir,
 };
@@ -56,7 +56,7 @@ use super::{checkout::Checkout, environment::Environment, module::RootModule, no
 /// for other units to include.
 pub(super) fn is_unit(checkout: &Checkout) -> bool {
     if !checkout.tracks(CONFIG_FILE) {
-        return checkout.tracks("terragrunt.hcl.json");
+        return checkout.tracks(JSON_CONFIG_FILE);
     }
 
     let body =
@@ -76,8 +76,9 @@ pub(super) fn is_unit(checkout: &Checkout) -> bool {
 
     // This directory has other units below it, which may include its file. It counts as a unit only if it has a module,
     // and none of the nested units has an `include` block.
-    let has_source = own
-        .blocks_of("terraform")
+    let has_source = [own, body(AUTOINCLUDE_FILE)]
+        .iter()
+        .flat_map(|body| body.blocks_of("terraform"))
         .any(|block| block.body.attribute("source").is_some());
     let has_module = has_source
         || checkout
@@ -99,8 +100,8 @@ pub(super) fn convert(
     has_workspace_option: bool,
 ) -> anyhow::Result<Stack> {
     ensure!(
-        checkout.tracks(CONFIG_FILE),
-        "Secrets cannot be traced in terragrunt.hcl.json. Rewrite it as {CONFIG_FILE}."
+        checkout.tracks(CONFIG_FILE) && paths::config_in(&checkout.directory).ends_with(CONFIG_FILE),
+        "Secrets cannot be traced in {JSON_CONFIG_FILE}. Rewrite it as {CONFIG_FILE}, and remove it."
     );
 
     let context = trace::Context {
@@ -109,16 +110,26 @@ pub(super) fn convert(
             "PWD" => checkout.directory.to_str().map(str::to_owned),
             _ => env::var(name).ok(),
         },
+        merges_autoincludes: true,
     };
     let rendered = render::render(checkout, &trace::trace(context))?;
     // The unit is traced again, because a command that ran during rendering may have written a file that the unit
     // reads.
+    let mut trace = trace::trace(context);
+    // The trace must merge exactly the files that Terragrunt has merged. Otherwise, it would attribute a secret in one
+    // file to a literal in the other.
+    if trace.has_autoinclude && !render::merges_autoincludes(checkout)? {
+        trace = trace::trace(trace::Context {
+            merges_autoincludes: false,
+            ..context
+        });
+    }
     let unit = Unit {
         checkout,
         git,
         rendered,
         has_workspace_option,
-        trace: trace::trace(context),
+        trace,
         ambient: env::vars_os()
             .filter_map(|(name, _)| name.into_string().ok())
             .collect(),

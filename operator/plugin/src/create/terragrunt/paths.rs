@@ -9,6 +9,19 @@ use std::{
 use crate::create::checkout::Checkout;
 
 pub(super) const CONFIG_FILE: &str = "terragrunt.hcl";
+pub(super) const JSON_CONFIG_FILE: &str = "terragrunt.hcl.json";
+/// The file that Terragrunt 1.1 merges into the configuration files of the same directory.
+pub(super) const AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.hcl";
+
+/// The configuration file that Terragrunt selects in a directory. It prefers JSON, whether or not Git tracks that file.
+pub(super) fn config_in(directory: &Path) -> PathBuf {
+    let json = directory.join(JSON_CONFIG_FILE);
+    if json.exists() {
+        json
+    } else {
+        directory.join(CONFIG_FILE)
+    }
+}
 
 /// Joins two paths and removes `..` without following links, as Terragrunt does.
 pub(super) fn join(directory: &Path, path: &str) -> PathBuf {

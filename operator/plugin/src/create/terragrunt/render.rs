@@ -18,7 +18,11 @@ use anyhow::{Context, bail};
 use regex::Regex;
 use serde_json::Value as Json;
 
-use super::{paths, system, trace::Trace};
+use super::{
+    paths::{self, AUTOINCLUDE_FILE, CONFIG_FILE},
+    system,
+    trace::Trace,
+};
 use crate::create::checkout::Checkout;
 
 /// How long `terragrunt render` may take. This leaves time to download the modules of dependencies.
@@ -38,11 +42,11 @@ pub(super) fn render(unit: &Checkout, trace: &Trace) -> anyhow::Result<Json> {
     let outputs = scratch.path().join("terraform.json");
     fs::write(&outputs, trace.placeholders.to_outputs().to_string())?;
 
-    let mut output = run(unit, &program)?;
+    let mut output = output_within(&mut command(unit, &program), TIME_LIMIT)?;
     if !output.status.success() && !trace.placeholders.is_empty() {
         // A placeholder may have the wrong type. Try again without outputs, so that Terragrunt uses `mock_outputs`.
         fs::remove_file(&outputs)?;
-        output = run(unit, &program)?;
+        output = output_within(&mut command(unit, &program), TIME_LIMIT)?;
     }
 
     match configuration(&String::from_utf8_lossy(&output.stdout)) {
@@ -51,7 +55,31 @@ pub(super) fn render(unit: &Checkout, trace: &Trace) -> anyhow::Result<Json> {
     }
 }
 
-fn run(unit: &Checkout, terraform: &Path) -> anyhow::Result<Output> {
+/// Whether Terragrunt merges `terragrunt.autoinclude.hcl`, which depends on its version and its enabled experiments.
+///
+/// This renders a sample unit. Terragrunt still starts in the unit's directory, where a version manager selects it.
+pub(super) fn merges_autoincludes(unit: &Checkout) -> anyhow::Result<bool> {
+    let scratch = tempfile::tempdir().context("Failed to create a temporary directory")?;
+    let program = system::write_stand_in(scratch.path())?;
+    fs::write(scratch.path().join(CONFIG_FILE), "inputs = { merged = false }\n")?;
+    fs::write(
+        scratch.path().join(AUTOINCLUDE_FILE),
+        "inputs = { merged = true }\n",
+    )?;
+
+    let mut command = command(unit, &program);
+    let output = output_within(command.arg("--working-dir").arg(scratch.path()), TIME_LIMIT)?;
+    let rendered = configuration(&String::from_utf8_lossy(&output.stdout));
+    let is_merged = rendered.and_then(|rendered| rendered["inputs"]["merged"].as_bool());
+    is_merged.with_context(|| {
+        format!(
+            "Failed to determine whether Terragrunt merges {AUTOINCLUDE_FILE}, because it did not render a sample unit \
+             in a temporary directory. Check that `terragrunt render --json --working-dir DIR` works."
+        )
+    })
+}
+
+fn command(unit: &Checkout, terraform: &Path) -> Command {
     let mut command = Command::new("terragrunt");
     for setting in IGNORED_SETTINGS.split(' ') {
         command
@@ -73,7 +101,7 @@ fn run(unit: &Checkout, terraform: &Path) -> anyhow::Result<Output> {
         .arg(terraform.with_file_name("downloads"))
         .current_dir(&unit.directory)
         .env("PWD", &unit.directory);
-    output_within(&mut command, TIME_LIMIT)
+    command
 }
 
 /// Runs Terragrunt, and stops it after `limit`. It stays in this process group, so that Ctrl-C reaches it and its commands can

@@ -13,7 +13,7 @@ use ashlar_config::{Files, is_config};
 use ashlar_value::Dialect;
 
 use super::{
-    paths::{self, CONFIG_FILE},
+    paths::{self, AUTOINCLUDE_FILE, CONFIG_FILE},
     unit::{Unit, strings},
 };
 use crate::{
@@ -212,7 +212,7 @@ fn is_copied(unit: &Unit, module: Option<&Checkout>, file: &str) -> bool {
             && unit.checkout.directory.join(file).starts_with(&module.directory)
     });
 
-    file != CONFIG_FILE
+    ![CONFIG_FILE, AUTOINCLUDE_FILE].contains(&file)
         && !is_of_other_unit
         && !is_of_module
         && !is_listed("exclude_from_copy")

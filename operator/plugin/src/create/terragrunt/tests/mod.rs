@@ -1,5 +1,6 @@
 //! Tests in temporary checkouts. They supply the output of `terragrunt render`, so they do not need Terragrunt.
 
+mod autoincludes;
 mod conversion;
 mod origins;
 mod sources;
@@ -22,6 +23,7 @@ struct Repository {
     _directory: TempDir,
     unit: Checkout,
     has_workspace_option: bool,
+    merges_autoincludes: bool,
 }
 
 impl Repository {
@@ -45,6 +47,7 @@ impl Repository {
             unit: Checkout::open(&directory.path().join("live/app")).unwrap(),
             _directory: directory,
             has_workspace_option: false,
+            merges_autoincludes: true,
         }
     }
 
@@ -57,6 +60,7 @@ impl Repository {
         trace(Context {
             unit: &Checkout::open(&self.unit.directory).unwrap(),
             environment: &|name| (name == "STAGE").then(|| "prod".to_owned()),
+            merges_autoincludes: self.merges_autoincludes,
         })
     }
 

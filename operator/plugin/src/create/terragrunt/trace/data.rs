@@ -14,9 +14,9 @@ use ashlar_diag::Sources;
 use ashlar_syntax::{is_identifier, parse_template};
 use serde_json::Value as Json;
 
-use super::{Scope, Tracer, function::attempt, locate};
+use super::{Role, Scope, Tracer, function::attempt, locate};
 use crate::create::terragrunt::{
-    paths::{self, CONFIG_FILE},
+    paths,
     provenance::{Origin, Origins, Provenance, Shape},
 };
 
@@ -56,7 +56,7 @@ impl Tracer<'_> {
 
         let origins = self.file_origins(&file);
         Some(match name {
-            "read_terragrunt_config" if file.is_dir() => self.read_config(&file.join(CONFIG_FILE)),
+            "read_terragrunt_config" if file.is_dir() => self.read_config(&paths::config_in(&file)),
             "read_terragrunt_config" => self.read_config(&file),
             "read_tfvars_file" => encoded(variable_file(&file), &origins),
             "file" => encoded(
@@ -77,13 +77,14 @@ impl Tracer<'_> {
     }
 
     fn read_config(&mut self, file: &Path) -> Provenance {
-        if let Some(known) = self.read.get(file) {
+        let key = (file.to_owned(), self.autoinclude.is_some());
+        if let Some(known) = self.read.get(&key) {
             return known.clone();
         }
         let config = self.enter(file, |tracer| {
-            tracer.config(file, file.parent().unwrap_or(file), false)
+            tracer.config(file, file.parent().unwrap_or(file), false, Role::Explicit)
         });
-        self.read.insert(file.to_owned(), config.clone());
+        self.read.insert(key, config.clone());
         config
     }
 

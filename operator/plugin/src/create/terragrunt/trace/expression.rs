@@ -106,7 +106,7 @@ impl Tracer<'_> {
                     locals.map(|local| (local.name.name.to_string(), self.local(&local.name.name, scope)));
                 Provenance::object(locals.collect(), None)
             }
-            ("dependency", _) => dependency(scope.is_of_unit),
+            ("dependency", _) => dependency(self.sees_unit_dependencies(scope.is_of_unit)),
             ("include", _) => match &scope.includes[..] {
                 [only] if only.label.is_empty() => only.config.clone(),
                 includes => {

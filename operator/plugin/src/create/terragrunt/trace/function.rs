@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use ashlar_syntax::Call;
 
-use super::{Scope, Tracer};
+use super::{Role, Scope, Tracer};
 use crate::{
     create::terragrunt::{
         paths::{self, CONFIG_FILE},
@@ -133,6 +133,7 @@ impl Tracer<'_> {
         let root = &unit.repository.root;
         // The directory of the included file that the call refers to.
         let parent = || match (&scope.includes[..], &texts[..]) {
+            ([], _) if scope.role == Role::Autoinclude => Some(directory),
             ([], _) => Some(scope.own_directory),
             ([only], _) => only.directory.as_deref(),
             (includes, [label]) => includes

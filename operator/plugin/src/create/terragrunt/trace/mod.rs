@@ -7,8 +7,10 @@
 //! `terragrunt render` prints secrets like any other value, so the conversion needs this trace to decide what it may
 //! print. The result is a [`Provenance`], which lists each value's *origins*: its sources outside the committed files,
 //! such as an environment variable. A value with an origin is normally not printed. `expression` traces expressions,
-//! `function` traces calls, and `data` traces the calls that read files.
+//! `function` traces calls, `data` traces the calls that read files, and `autoinclude` traces the file that is
+//! merged implicitly.
 
+mod autoinclude;
 mod data;
 mod expression;
 mod function;
@@ -22,7 +24,7 @@ use ashlar_diag::Sources;
 use ashlar_syntax::{Block, Body, parse_file};
 
 use super::{
-    paths::{self, CONFIG_FILE},
+    paths,
     placeholders::Placeholders,
     provenance::{Origin, Provenance, Shape},
     vocabulary::Vocabulary,
@@ -49,6 +51,10 @@ pub(super) struct Trace {
     pub(super) has_literal_root: bool,
     /// Whether the configuration tries to read a file that Git ignores and this checkout lacks.
     pub(super) lacks_ignored_file: bool,
+    /// Whether any traced file has a `terragrunt.autoinclude.hcl` in its directory.
+    pub(super) has_autoinclude: bool,
+    /// Whether there is such a file, but Terragrunt does not merge it.
+    pub(super) ignores_autoinclude: bool,
 }
 
 /// Everything that a trace depends on.
@@ -56,6 +62,8 @@ pub(super) struct Trace {
 pub(super) struct Context<'a> {
     pub(super) unit: &'a Checkout,
     pub(super) environment: &'a dyn Fn(&str) -> Option<String>,
+    /// Whether the user's Terragrunt merges `terragrunt.autoinclude.hcl`.
+    pub(super) merges_autoincludes: bool,
 }
 
 pub(super) fn trace(context: Context) -> Trace {
@@ -64,15 +72,17 @@ pub(super) fn trace(context: Context) -> Trace {
         sources: Sources::new(),
         read: BTreeMap::new(),
         active: BTreeSet::new(),
+        autoinclude: None,
         scripts: BTreeSet::new(),
         depth: 0,
         trace: Trace::default(),
     };
 
     let directory = &context.unit.directory;
-    let config = tracer.config(&directory.join(CONFIG_FILE), directory, true);
+    let config = tracer.config(&paths::config_in(directory), directory, true, Role::Explicit);
     Trace {
         config,
+        ignores_autoinclude: tracer.trace.has_autoinclude && !context.merges_autoincludes,
         vocabulary: Vocabulary::read(context.unit, &tracer.scripts),
         ..tracer.trace
     }
@@ -81,10 +91,12 @@ pub(super) fn trace(context: Context) -> Trace {
 struct Tracer<'a> {
     context: Context<'a>,
     sources: Sources,
-    /// The results of `read_terragrunt_config`, by file.
-    read: BTreeMap<PathBuf, Provenance>,
+    /// The results of `read_terragrunt_config`, by file and by whether an autoinclude reads it.
+    read: BTreeMap<(PathBuf, bool), Provenance>,
     /// The files that are being traced.
     active: BTreeSet<PathBuf>,
+    /// The innermost `terragrunt.autoinclude.hcl` in `active`.
+    autoinclude: Option<PathBuf>,
     /// The tracked scripts that `run_cmd` runs.
     scripts: BTreeSet<PathBuf>,
     depth: usize,
@@ -98,12 +110,29 @@ struct Scope<'a> {
     own_directory: &'a Path,
     /// The directory that `get_terragrunt_dir` returns. For an included file, it is that of the file that includes it.
     directory: &'a Path,
+    role: Role,
     /// Whether the file is merged into the unit's configuration.
     is_of_unit: bool,
     includes: Vec<Include>,
     locals: BTreeMap<String, Provenance>,
     /// Objects with the variables of the enclosing `for` expressions and template files.
     variables: Vec<Provenance>,
+}
+
+/// Why Terragrunt reads a configuration file.
+#[derive(Clone, Copy, PartialEq)]
+enum Role {
+    /// It is the unit's own file, or an `include` block or a function names it.
+    Explicit,
+    Autoinclude,
+}
+
+/// How two files are merged.
+#[derive(Clone, Copy, PartialEq)]
+enum Strategy {
+    Shallow,
+    /// A deep merge, or a strategy that is not known.
+    Other,
 }
 
 /// An `include` block.
@@ -138,8 +167,8 @@ impl Tracer<'_> {
         result
     }
 
-    /// Traces a configuration file, merged with those that it includes.
-    fn config(&mut self, file: &Path, directory: &Path, is_of_unit: bool) -> Provenance {
+    /// Traces a configuration file, merged with its autoinclude and with the files that it includes.
+    fn config(&mut self, file: &Path, directory: &Path, is_of_unit: bool, role: Role) -> Provenance {
         let Some(body) = parse(file, &mut self.sources) else {
             return Provenance::unknown();
         };
@@ -148,6 +177,7 @@ impl Tracer<'_> {
             body: &body,
             own_directory: file.parent().unwrap_or(directory),
             directory,
+            role,
             is_of_unit,
             includes: Vec::new(),
             locals: BTreeMap::new(),
@@ -160,8 +190,9 @@ impl Tracer<'_> {
 
         let own = self
             .body(&body, &mut scope)
-            .merge(&dependency(is_of_unit).under("dependency"));
+            .merge(&dependency(self.sees_unit_dependencies(is_of_unit)).under("dependency"));
         let own = own.taint(&self.file_origins(file));
+        let own = self.with_autoinclude(own, file, directory, is_of_unit);
 
         // The file overrides its includes, and a later include overrides an earlier one.
         scope
@@ -179,7 +210,9 @@ impl Tracer<'_> {
         let is_of_unit = scope.is_of_unit && strategy.as_deref() != Some("no_merge");
         let file = locate(scope.directory, &arguments.get("path"));
         let config = match &file {
-            Some(file) => self.enter(file, |tracer| tracer.config(file, scope.directory, is_of_unit)),
+            Some(file) => self.enter(file, |tracer| {
+                tracer.config(file, scope.directory, is_of_unit, Role::Explicit)
+            }),
             None => Provenance::unknown(),
         };
 
@@ -225,36 +258,40 @@ impl Tracer<'_> {
 }
 
 impl Include {
-    /// Merges this included file with the file that includes it, as Terragrunt does for each top-level name.
+    /// Merges this included file with the file that includes it.
     fn merge_into(&self, child: Provenance) -> Provenance {
-        let is_shallow = match self.strategy.as_deref() {
-            Some("no_merge") => return child,
-            strategy => strategy == Some("shallow"),
-        };
-
-        // Normally, the child's value replaces the parent's. However, a child's value of unknown shape and text could
-        // be null, and null leaves the parent's value in place.
-        let replace = |parent: &Provenance, child: &Provenance| match (&child.shape, &child.text) {
-            (Shape::Opaque, None) => parent.either(child),
-            _ => child.clone(),
-        };
-
-        self.config.merge_with(&child, |name, parent, child| match name {
-            "inputs" if is_shallow => parent.merge(child),
-            "generate" => parent.merge(child),
-            "remote_state" | "locals" | "dependency" => replace(parent, child),
-            "terraform" | "inputs" => parent.merge_with(child, |argument, parent, child| {
-                let overrides_string = parent.public_text().is_some() && child.as_output().is_some();
-                let is_source = name == "terraform" && argument == "source";
-                if overrides_string || is_source {
-                    replace(parent, child)
-                } else {
-                    parent.either(child)
-                }
-            }),
-            _ => parent.either(child),
-        })
+        match self.strategy.as_deref() {
+            Some("no_merge") => child,
+            Some("shallow") => merge(&self.config, &child, Strategy::Shallow),
+            _ => merge(&self.config, &child, Strategy::Other),
+        }
     }
+}
+
+/// Merges two files, as Terragrunt does for each top-level name. `child` takes precedence.
+fn merge(parent: &Provenance, child: &Provenance, strategy: Strategy) -> Provenance {
+    // Normally, the child's value replaces the parent's. However, a child's value of unknown shape and text could
+    // be null, and null leaves the parent's value in place.
+    let replace = |parent: &Provenance, child: &Provenance| match (&child.shape, &child.text) {
+        (Shape::Opaque, None) => parent.either(child),
+        _ => child.clone(),
+    };
+
+    parent.merge_with(child, |name, parent, child| match name {
+        "inputs" if strategy == Strategy::Shallow => parent.merge(child),
+        "generate" => parent.merge(child),
+        "remote_state" | "locals" | "dependency" => replace(parent, child),
+        "terraform" | "inputs" => parent.merge_with(child, |argument, parent, child| {
+            let overrides_string = parent.public_text().is_some() && child.as_output().is_some();
+            let is_source = name == "terraform" && argument == "source";
+            if overrides_string || is_source {
+                replace(parent, child)
+            } else {
+                parent.either(child)
+            }
+        }),
+        _ => parent.either(child),
+    })
 }
 
 /// The provenance of the name `dependency`, through which expressions refer to the outputs of other units.
@@ -275,7 +312,8 @@ fn locate(directory: &Path, path: &Provenance) -> Option<PathBuf> {
 
 /// Returns `None` unless the file is valid native syntax.
 pub(super) fn parse(file: &Path, sources: &mut Sources) -> Option<Body> {
-    let id = sources.add(file.to_str()?, paths::read(file)?);
+    let name = file.to_str().filter(|name| !name.ends_with(".json"))?;
+    let id = sources.add(name, paths::read(file)?);
     let (body, diags) = parse_file(sources, id);
     (!diags.has_errors() && body.unread.is_none()).then_some(body)
 }
