@@ -2,7 +2,7 @@
 
 use std::{
     path::PathBuf,
-    process::{Command, Stdio},
+    process::{Command, ExitStatus, Stdio},
 };
 
 use anyhow::Context;
@@ -51,6 +51,15 @@ impl TerraformCli {
             }
         }
         let since = fixture.offsets()?;
+        if action == "command" {
+            let output = self
+                .command(fixture, step, &[])
+                .args(strings(&step["argv"]))
+                .output();
+            let output = output.with_context(|| format!("running {}", self.program.display()))?;
+            out["command"] = fixture.phase_from_json(exit_code(output.status)?, json!([]), &since)?;
+            return finish(fixture, out);
+        }
         let mut args = vec!["plan", "-json", "-no-color", "-input=false", "-out=plan.bin"];
         match action {
             "destroy" => args.push("-destroy"),
@@ -100,11 +109,7 @@ impl TerraformCli {
             .lines()
             .filter_map(|line| serde_json::from_str(line).ok())
             .collect();
-        let exit = output
-            .status
-            .code()
-            .context("Terraform was terminated by a signal")?;
-        let exit = u8::try_from(exit).context("Terraform's exit code is outside the range 0 to 255")?;
+        let exit = exit_code(output.status)?;
         if exit != 0 && !events.iter().any(|event| event["type"] == "diagnostic") {
             anyhow::bail!(
                 "{} {} failed: {}",
@@ -129,6 +134,11 @@ impl TerraformCli {
             .stdin(Stdio::null());
         command
     }
+}
+
+fn exit_code(status: ExitStatus) -> anyhow::Result<u8> {
+    let code = status.code().context("Terraform was terminated by a signal")?;
+    u8::try_from(code).context("Terraform's exit code is outside the range 0 to 255")
 }
 
 fn finish(fixture: &Fixture, out: Json) -> anyhow::Result<Json> {
