@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance, Target};
+use ashlar_addr::{AbsResource, ConfigResource, ModuleInstance, ResourceInstance, Target};
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
 
 /// The addresses that a run targets or excludes. If both lists are empty, everything is selected.
@@ -32,6 +32,42 @@ impl Selection {
     /// the dependency of a target, all of its instances are planned.
     pub(crate) fn includes(&self, instance: &ResourceInstance) -> bool {
         self.includes_directly(instance) || self.is_dependency(&instance.resource.config())
+    }
+
+    /// Whether [`Self::includes`] can be true for an instance of `resource` in `module` or its descendants. `known` has the
+    /// addresses of the resource in those of the module instances whose keys are known.
+    pub(crate) fn may_include_within(
+        &self,
+        module: &ModuleInstance,
+        resource: &ConfigResource,
+        known: &[AbsResource],
+    ) -> bool {
+        if self.targets.is_empty() {
+            let is_excluded = |address: &AbsResource| {
+                self.excludes.iter().any(|excluded| match excluded {
+                    Target::Module(_) => excluded.contains_module(&address.module),
+                    Target::Resource(excluded) => excluded == address,
+                    Target::Instance(_) => false,
+                })
+            };
+            let excludes_module = self
+                .excludes
+                .iter()
+                .any(|excluded| excluded.contains_module(module));
+            return !excludes_module && (known.is_empty() || !known.iter().all(is_excluded));
+        }
+
+        let reaches_module = |target: &Target| {
+            let targeted = match target {
+                Target::Module(targeted) => targeted,
+                Target::Resource(targeted) => &targeted.module,
+                Target::Instance(targeted) => &targeted.resource.module,
+            };
+            target.contains_module(module) || targeted.0.starts_with(&module.0)
+        };
+        let mut targets = self.targets.iter();
+        self.is_dependency(resource)
+            || targets.any(|target| target.overlaps(resource) && reaches_module(target))
     }
 
     /// Returns whether a resource is in the graph only because a target needs it.

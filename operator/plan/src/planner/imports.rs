@@ -3,7 +3,10 @@
 //!
 //! Behavior reference: Terraform `internal/terraform/eval_import.go`, `node_resource_plan.go`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
 use ashlar_addr::{
     AbsResource, ConfigResource, InstanceKey, ModuleInstance, ProviderConfig, ResourceInstance,
@@ -74,17 +77,31 @@ pub(crate) fn targets(
     let all_blocks = engine.tree.imports_into(resource);
     for blocks in all_blocks.chunk_by(|(module, _), (next_module, _)| module == next_module) {
         let (declaring_module, _) = blocks[0];
+        let addresses = addresses_by_ancestor(engine, resource, declaring_module.0.len(), selection);
         for module in engine.values.known_instances(declaring_module) {
             // An import in the root module is always evaluated. An import in a child module is skipped if an outer
             // module already imports into its target. It is also skipped if targeting excludes its target, because the
-            // values that it refers to can then be unknown.
+            // values that it refers to can then be unknown. That includes `for_each`, which is needed to find the
+            // targets, so a module instance without any selected target is skipped as a whole.
+            let known = addresses.get(&module.address).map_or(&[][..], Vec::as_slice);
+            if !module.address.is_root() && !selection.may_include_within(&module.address, resource, known) {
+                continue;
+            }
             let is_needed = |to: &ResourceInstance| {
                 module.address.is_root() || (selection.includes(to) && result.of(to).is_none())
             };
             let imports = blocks.iter().map(|(_, import)| *import);
+            let mut errors = Diags::new();
             let own = targets_in(
-                engine, &module, imports, resource, provider, is_needed, &mut diags,
+                engine,
+                &module,
+                imports,
+                resource,
+                provider,
+                is_needed,
+                &mut errors,
             )?;
+            diags.extend(in_module(errors, &module.address, &module.address));
             result.known.extend(own.known);
             result.unknown_in.extend(own.unknown_in);
         }
@@ -92,6 +109,34 @@ pub(crate) fn targets(
 
     result.known.retain(|address, _| !is_managed(address));
     into_result(diags).map(|_| result)
+}
+
+/// Groups the addresses of a resource by their enclosing module instance at `depth`. Only exclusions need the result, so
+/// it is empty without them.
+fn addresses_by_ancestor(
+    engine: &Engine<'_>,
+    resource: &ConfigResource,
+    depth: usize,
+    selection: &Selection,
+) -> BTreeMap<ModuleInstance, Vec<AbsResource>> {
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    if !selection.excludes.is_empty() {
+        for (_, address) in engine.values.resource_addresses(resource) {
+            let ancestor = ModuleInstance(address.module.0[..depth].into());
+            groups.entry(ancestor).or_default().push(address);
+        }
+    }
+    groups
+}
+
+/// Adds `address` to the errors of an import in a child module, because all instances of that module share the block's
+/// source range. As in Terraform, the errors of the root module's imports have no address.
+fn in_module(errors: Diags, module: &ModuleInstance, address: &impl fmt::Display) -> Diags {
+    if module.is_root() {
+        errors
+    } else {
+        errors.map(|error| error.or_address(address))
+    }
 }
 
 /// Evaluates the `import` blocks of one module instance. Fails only if an evaluation limit is exceeded, and adds all
@@ -107,7 +152,7 @@ fn targets_in<'i>(
 ) -> Result<ImportTargets, Diags> {
     let mut result = ImportTargets::default();
     for import in imports {
-        let name = std::fmt::from_fn(|f| write!(f, "The import into {resource}"));
+        let name = fmt::from_fn(|f| write!(f, "The import into {resource}"));
         let block = BlockRef {
             name: &name,
             span: import.to.span,
@@ -152,7 +197,8 @@ fn targets_in<'i>(
                 continue;
             }
 
-            let importing = evaluate_importing(engine, import, resource, provider, &scope);
+            let importing = evaluate_importing(engine, import, resource, provider, &scope)
+                .map_err(|errors| in_module(errors, &module.address, &to));
             let Some(importing) = diags.take(importing) else {
                 continue;
             };

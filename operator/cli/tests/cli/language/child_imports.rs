@@ -76,11 +76,87 @@ fn unknown_values_defer_only_their_module_instance() {
     );
     for arguments in ["id = var.v", "for_each = [var.v]\n id = each.value"] {
         let dir = project_with_child(&root, &child(arguments));
-        assert!(run_err(dir.path(), &["plan"]).contains("unknown until"));
+        let text = run_err(dir.path(), &["plan"]);
+        assert!(
+            text.contains("unknown until") && text.contains("with module.m[1]"),
+            "{text}"
+        );
         assert_eq!(planned(dir.path(), &["--allow-deferral"]), "m[0]=x");
         run_ok(dir.path(), &["apply", "saved"]);
         let rest = planned(dir.path(), &[]);
         assert!(rest.starts_with("m[1]=") && !rest.ends_with("create"), "{rest}");
+    }
+}
+
+#[test]
+fn targeting_skips_the_for_each_of_other_module_instances() {
+    let call = "module \"m\" {\n source = \"./m\"\n for_each = toset([\"a\", \"b\"])\n v = each.key\n}\n";
+    let data = "variable \"v\" {}\ndata \"terraform_remote_state\" \"ids\" {\n backend = \"local\"\n \
+        config = { path = \"ids.tfstate\" }\n defaults = { ids = [var.v] }\n}\n";
+    let arguments = "for_each = data.terraform_remote_state.ids.outputs.ids\n id = each.value";
+    let child = format!("{data}{RESOURCE}{}", import("terraform_data.a", arguments));
+    let dir = project_with_child(call, &child);
+    let dir = dir.path();
+    write_file(
+        &dir.join("ids.tfstate"),
+        r#"{"version": 4, "serial": 1, "lineage": "l"}"#,
+    );
+    assert_eq!(planned(dir, &[]), r#"m["a"]=a m["b"]=b"#);
+    assert_eq!(planned(dir, &["-target=module.m"]), r#"m["a"]=a m["b"]=b"#);
+    assert_eq!(planned(dir, &[r#"-target=module.m["a"]"#]), r#"m["a"]=a"#);
+    assert_eq!(
+        planned(dir, &[r#"-target=module.m["b"].terraform_data.a"#]),
+        r#"m["b"]=b"#
+    );
+
+    // The data source is nested one level deeper.
+    write_file(&dir.join("m/m/main.tf"), &child);
+    let middle = "variable \"v\" {}\nmodule \"m\" {\n source = \"./m\"\n count = 2\n v = \"${var.v}${count.index}\"\n}\n";
+    write_file(&dir.join("m/main.tf"), middle);
+    assert_eq!(
+        planned(dir, &[r#"-target=module.m["a"]"#]),
+        r#"m["a"].m[0]=a0 m["a"].m[1]=a1"#
+    );
+    let target = r#"-target=module.m["b"].module.m[1]"#;
+    assert_eq!(planned(dir, &[target]), r#"m["b"].m[1]=b1"#);
+    run_ok(dir, &["apply", "saved"]);
+    run_ok(dir, &["destroy", "--auto-approve", target]);
+}
+
+#[test]
+fn only_selected_module_instances_need_a_known_for_each() {
+    let root = format!(
+        "{RESOURCE}module \"m\" {{\n source = \"./m\"\n count = 2\n v = [\"x\", terraform_data.a.id][count.index]\n}}\n"
+    );
+    let child = "variable \"v\" {}\nmodule \"n\" {\n source = \"./n\"\n count = 1\n}\n".to_owned()
+        + &import(
+            "module.n[each.key].terraform_data.a",
+            "for_each = [var.v]\n id = each.value",
+        );
+    let dir = project_with_child(&root, &child);
+    write_file(&dir.path().join("m/n/main.tf"), RESOURCE);
+
+    for option in [
+        "-target=module.m[0]",
+        "-target=module.m[0].module.n",
+        "-exclude=module.m[1]",
+        "-exclude=module.m[1].module.n",
+        "-exclude=module.m[1].module.n[0].terraform_data.a",
+    ] {
+        assert_eq!(planned(dir.path(), &[option]), "m[0].n[0]=x", "{option}");
+    }
+    for option in [
+        "-target=module.m",
+        "-target=module.m[1].module.n[0].terraform_data.a",
+        "-exclude=module.m[0]",
+        // This address matches nothing, because `n` has `count`.
+        "-exclude=module.m[1].module.n.terraform_data.a",
+    ] {
+        let text = run_err(dir.path(), &["plan", option]);
+        assert!(
+            text.contains("Invalid for_each argument") && text.contains("with module.m[1],"),
+            "{option}: {text}"
+        );
     }
 }
 
