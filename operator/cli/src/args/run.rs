@@ -171,6 +171,9 @@ pub(crate) struct ApplyArgs {
     /// Skip the approval prompt.
     #[arg(long)]
     pub(crate) auto_approve: bool,
+    /// Accepted for compatibility with OpenTofu. A destroy that forgets objects succeeds without this option too.
+    #[arg(long = "suppress-forget-errors")]
+    pub(crate) _suppress_forget_errors: bool,
     /// Saved plan from `ashlar plan --out` to apply without a prompt. Plans do not store ephemeral variables, so set
     /// those again.
     #[arg(value_name = "FILE", conflicts_with_all = ["replace", "invoke", "targets", "excludes", "refresh_only", "approve"])]
@@ -214,6 +217,7 @@ impl RefreshArgs {
             destroy: false,
             approve: None,
             auto_approve: true,
+            _suppress_forget_errors: false,
             plan: None,
         }
     }

@@ -50,6 +50,9 @@ pub(crate) struct ShowInstanceArgs {
     pub(crate) root: RootArgs,
     #[command(flatten)]
     pub(crate) language: LanguageArgs,
+    /// Print JSON, including sensitive values. The format is that of Terraform or OpenTofu, depending on --dialect.
+    #[arg(long)]
+    pub(crate) json: bool,
     /// Address of the resource instance.
     pub(crate) address: ashlar_addr::ResourceInstance,
 }

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, bail};
+use ashlar_diag::Diag;
 use ashlar_plan::{
     Plan, Schemas,
     show::{state_json, whole_plan_json},
@@ -16,7 +17,7 @@ use ashlar_value::Dialect;
 use crate::{
     args::{RootArgs, ShowArgs, ShowInstanceArgs},
     local::{plan_file, workdir::Workdir, workspace},
-    ui::Printer,
+    ui::{AlreadyReported, Printer, instance_json},
 };
 
 pub(crate) async fn run(args: &ShowArgs, printer: &Printer) -> anyhow::Result<()> {
@@ -36,15 +37,34 @@ pub(crate) async fn run_instance(args: &ShowInstanceArgs, printer: &Printer) -> 
     let viewer = Viewer::open(&args.root, args.language.dialect, printer)?;
     let (_, recovered) = workspace::read_state(&args.root.dir, args.root.backend_args, printer).await?;
     let state = recovered.state;
-    if state.current(&args.address).is_none() {
-        bail!(
-            "The state does not contain {}. Run `ashlar state list` to see the available addresses.",
-            args.address
+    let address = &args.address;
+    let Some((object, resource)) = state.current(address).zip(state.resources.get(&address.resource)) else {
+        let message = format!(
+            "The state does not contain {address}. Run `ashlar state list` to see the available addresses."
         );
-    }
+        if args.json && viewer.dialect == Dialect::Terraform {
+            let error = Diag::error("No instance found for the given address!", message);
+            printer.result(&format!("{:#}\n", instance_json::failed(&error)));
+            return Err(AlreadyReported.into());
+        }
+        bail!("{message}");
+    };
 
     let schemas = viewer.schemas(&state).await?;
-    let text = text::stored_object(&state, &args.address, &schemas, printer.style());
+    if args.json {
+        let mut single = State::default();
+        single.set(
+            address,
+            None,
+            &resource.provider_of(&address.key),
+            Some(object.clone()),
+        );
+        let json = state_json(&single, &schemas).map_err(printer.reporter())?;
+        printer.result(&format!("{:#}\n", instance_json::found(json, viewer.dialect)));
+        return Ok(());
+    }
+
+    let text = text::stored_object(&state, address, &schemas, printer.style());
     printer.result(&text.map_err(printer.reporter())?);
     Ok(())
 }

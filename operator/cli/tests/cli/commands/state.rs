@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::{Value as Json, json};
 
-use crate::fixtures::{ashlar, command, read_state, run_err, run_ok};
+use crate::fixtures::{ashlar, command, project_with_child, read_state, run_err, run_ok};
 
 /// A directory whose state has `terraform_data.message` and two instances of `terraform_data.many`.
 fn project_with_state() -> tempfile::TempDir {
@@ -450,4 +450,37 @@ fn destroy_works_without_configuration_files() {
         "{printed}"
     );
     assert_eq!(read_state(dir)["resources"], json!([]));
+}
+
+/// Not recorded: the formats come from the source of Terraform 1.16 and OpenTofu 1.12.
+#[test]
+fn state_show_prints_the_json_of_its_dialect() {
+    let dir = project_with_child(
+        "module \"m\" { source = \"./m\" }\nresource \"terraform_data\" \"a\" {}\noutput \"o\" { value = 1 }",
+        "resource \"terraform_data\" \"a\" {\n count = 2\n input = sensitive(\"s${count.index}\")\n}",
+    );
+    let dir = dir.path();
+    run_ok(dir, &["apply", "-auto-approve"]);
+    let json = |arguments: &[&str]| serde_json::from_str::<Json>(&run_ok(dir, arguments)).unwrap();
+    let mut state = json(&["show", "-json"]);
+    let root = state["values"]["root_module"].take();
+    let nested = &root["child_modules"][0]["resources"][1];
+    assert_eq!(nested["values"]["input"], "s1");
+
+    let address = "module.m.terraform_data.a[1]";
+    for (address, resource) in [("terraform_data.a", &root["resources"][0]), (address, nested)] {
+        let expected = json!({"format_version": "1.0", "resource": resource, "diagnostics": []});
+        assert_eq!(json(&["state", "show", "-json", address]), expected);
+    }
+    let module = json!({"address": "module.m", "resources": [nested]});
+    state["values"] = json!({"root_module": {"child_modules": [module]}});
+    assert_eq!(
+        json(&["state", "show", "-json", "-dialect=opentofu", address]),
+        state
+    );
+
+    let output = ashlar(dir, &["state", "show", "-json", "terraform_data.b"]);
+    let failure: Json = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(output.status.code(), Some(1));
+    assert_eq!(failure["diagnostics"][0]["severity"], "error");
 }

@@ -88,3 +88,17 @@ resource "kiln_pot" "a" {
     check(&project, "plan --destroy", "[forget] null");
     assert!(project.pots().is_empty());
 }
+
+#[test]
+fn a_destroy_that_forgets_succeeds_with_or_without_the_option_of_opentofu() {
+    for command in [
+        "destroy",
+        "destroy -suppress-forget-errors",
+        "apply -destroy -suppress-forget-errors=false",
+    ] {
+        let project = applied(&pots(1, "").replace("\"false\"", "false"));
+        project.run(&format!("{command} -auto-approve -dialect=opentofu"), true);
+        assert_eq!(project.pots().len(), 1);
+        assert_eq!(project.run("state list", true), "");
+    }
+}
