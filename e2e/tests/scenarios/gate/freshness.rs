@@ -116,7 +116,10 @@ fn an_import_only_reads_its_object() -> Result<()> {
     let moved = pots("a").replace(r#""kiln_pot" "a""#, r#""kiln_pot" "z""#)
         + "moved {\n  from = kiln_pot.a\n  to   = kiln_pot.z\n}\n";
     let arguments = "clay = \"porcelain\"\nsize = kiln_pot.new.size\nlifecycle { prevent_destroy = true }";
-    app.commit(&(moved + &pots("new") + &pot("b", arguments)))?;
+    // The Operation's ID takes precedence, and no block is evaluated.
+    let imports =
+        ["b", "undeclared"].map(|name| format!("import {{\n  to = kiln_pot.{name}\n  id = \"x\"\n}}\n"));
+    app.commit(&(moved + &pots("new") + &pot("b", arguments) + &imports.concat()))?;
     let workspace = app.operate("import", "kiln_pot.b pot-b-1")?;
     assert_eq!(workspace["status"]["state"]["resourceCount"], 2);
     assert_eq!(app.objects()?, "pot-a-1 pot-b-1");

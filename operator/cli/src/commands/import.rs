@@ -1,7 +1,7 @@
 //! `ashlar import`: adds an existing remote object to the state.
 //!
-//! The command plans the configuration with an additional `import` block, and saves only the imported object. The plan
-//! is never applied.
+//! The command plans the configuration with a generated `import` block in place of its own ones, and saves only the
+//! imported object. The plan is never applied.
 //!
 //! Behavior reference: Terraform `internal/command/import.go`.
 
@@ -26,7 +26,8 @@ use crate::{
     ui::{AlreadyReported, Printer},
 };
 
-/// The file name of the generated `import` block in diagnostics.
+/// The file name of the generated `import` block in diagnostics. Its angle brackets make the runner ignore all other
+/// `import` blocks.
 const GENERATED_FILE: &str = "<import-address>.tf";
 
 fn options(args: &ImportArgs) -> anyhow::Result<PlanOptions> {

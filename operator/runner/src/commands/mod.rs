@@ -6,6 +6,7 @@
 //! - `inspect`: loads the schemas and configuration that are needed to display a state or a plan
 //! - `read_again`: repeats the reads that a plan's providers depend on, without applying the plan
 //! - `lock_providers`: `providers lock`
+//! - `requested_import`: the import of `ashlar import` or an Operation, which replaces the `import` blocks
 //! - `child_imports`: compatibility with releases that ignored `import` blocks in child modules
 
 pub(crate) mod apply;
@@ -16,4 +17,5 @@ pub(crate) mod lock_providers;
 pub(crate) mod plan;
 pub(crate) mod query;
 pub(crate) mod read_again;
+mod requested_import;
 pub(crate) mod validate;

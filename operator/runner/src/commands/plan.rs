@@ -3,6 +3,7 @@
 //! The entry points differ only in their optional settings and in whether they encode the plan. All call [`plan_for`].
 
 use std::{
+    borrow::Cow,
     collections::{BTreeMap, BTreeSet},
     ffi::OsString,
     mem,
@@ -18,8 +19,9 @@ use ashlar_plan::{FunctionResults, Inputs, Options, Plan, Schemas, locate_genera
 use ashlar_port::{NoProgress, Progress};
 use ashlar_provider::{Purpose, Redactor};
 use ashlar_state::State;
+use ashlar_value::Dialect;
 
-use super::child_imports;
+use super::{child_imports, requested_import::RequestedImport};
 use crate::{
     context::{LockFileUse, RunContext, RunProviders},
     extensions::Extensions,
@@ -32,6 +34,9 @@ use crate::{
 /// The inputs of a plan.
 pub struct PlanRequest {
     /// The names and contents of the root module's files. With [`Modules::Kept`], also those of its child modules.
+    ///
+    /// In a [read-only](ashlar_plan::Hooks::only_reads) plan, the last file can have a name like `<NAME>.tf`, with the
+    /// angle brackets. Its `import` blocks then replace those of all modules, and its other blocks are ignored.
     pub files: SourceFiles,
     /// Where to find child modules.
     pub modules: Modules,
@@ -199,15 +204,19 @@ fn stored_form(plan: &Plan, usage: PlanUsage) -> Result<Vec<u8>, Diags> {
 /// plan, if it produced one, and the schemas.
 async fn run(
     context: &mut RunContext<'_>,
-    request: PlanRequest,
+    mut request: PlanRequest,
     progress: &dyn Progress,
     usage: PlanUsage,
 ) -> Option<(Option<Plan>, Schemas)> {
     let state = request.state;
     let options = request.options;
 
+    let requested = RequestedImport::take(&mut request.files, &context.hooks());
     let root = RootModule::new(&request.files, options.dialect, &request.inputs);
     let (mut tree, files) = context.load(root, &request.modules);
+    if let Some(requested) = requested {
+        requested.replace_imports(&mut tree, context);
+    }
     if options.mode == ashlar_plan::Mode::Destroy
         && ashlar_plan::Hooks::destroy_ignores_imports(&context.hooks())
     {
@@ -268,8 +277,9 @@ pub(super) async fn planner_inputs<'a>(
     state: State,
     options: Options,
 ) -> Inputs<'a> {
+    let validated = tree_to_validate(tree, &options);
     Inputs {
-        checked: validate_config(tree, schemas, &context.files, &providers.plugins).await,
+        checked: validate_config(&validated, schemas, &context.files, &providers.plugins).await,
         tree,
         files: Vec::new(),
         packages: BTreeMap::new(),
@@ -289,4 +299,21 @@ pub(super) async fn planner_inputs<'a>(
         generate: None,
         query: false,
     }
+}
+
+/// Omits `replace_triggered_by` from the validation of a destroy, which replaces nothing. A deleted Workspace is
+/// destroyed with its last applied configuration, and earlier releases applied entries that OpenTofu's validation
+/// rejects.
+fn tree_to_validate<'t>(tree: &'t Tree, options: &Options) -> Cow<'t, Tree> {
+    if options.mode != ashlar_plan::Mode::Destroy || options.dialect != Dialect::OpenTofu {
+        return Cow::Borrowed(tree);
+    }
+
+    let mut tree = tree.clone();
+    for member in tree.members.values_mut() {
+        for config in member.module.resources.values_mut() {
+            config.lifecycle.replace_triggered_by.clear();
+        }
+    }
+    Cow::Owned(tree)
 }

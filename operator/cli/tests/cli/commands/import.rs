@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::fixtures::{TofuProject, kiln::KilnProject};
+use crate::fixtures::{TofuProject, kiln::KilnProject, read_state};
 
 const MOVED: &str = "moved {\n  from = kiln_pot.a\n  to   = kiln_pot.z\n}\n";
 
@@ -66,6 +66,53 @@ fn the_changes_of_dependencies_do_not_fail_an_import() {
         project.assert_prints("import kiln_pot.b pot-b-1", "Import successful!");
         assert_eq!(project.run("state list", true), "kiln_pot.a\nkiln_pot.b\n");
         project.run("state rm kiln_pot.b", true);
+    }
+}
+
+#[test]
+fn the_command_ignores_import_blocks() {
+    let block = |to: &str, arguments: &str| format!("import {{\n to = {to}\n {arguments}\n}}\n");
+    let each = "for_each = { x = \"missing\", y = \"missing\", z = \"missing\" }\n id = each.value";
+    let project = with_unmanaged_pot();
+    for (arguments, address, blocks) in [
+        ("", "kiln_pot.b", block("kiln_pot.b", "id = \"missing\"")),
+        (
+            "",
+            "kiln_pot.b",
+            block("kiln_pot.b", "identity = { id = \"missing\" }"),
+        ),
+        (
+            "",
+            "kiln_pot.b",
+            block("kiln_pot.b", "id = kiln_pot.c.id") + &pot("c", ""),
+        ),
+        ("", "kiln_pot.b", block("kiln_pot.undeclared", "id = \"missing\"")),
+        (
+            "count = 2",
+            "kiln_pot.b[1]",
+            block("kiln_pot.b[1]", "id = \"missing\""),
+        ),
+        ("count = 2", "kiln_pot.b[1]", block("kiln_pot.b[7]", "id = \"\"")),
+        (
+            "for_each = toset([\"x\", \"y\"])",
+            "kiln_pot.b[\"x\"]",
+            block("kiln_pot.b[each.key]", each),
+        ),
+    ] {
+        project.write(&(pot("a", "") + &pot("b", arguments) + &blocks));
+        for dialect in ["terraform", "opentofu"] {
+            project.run(&format!("import --dialect {dialect} {address} pot-b-1"), true);
+            assert_eq!(
+                project.run("state list", true),
+                format!("kiln_pot.a\n{address}\n")
+            );
+            let state = read_state(project.path());
+            assert_eq!(
+                state["resources"][1]["instances"][0]["attributes"]["id"],
+                "pot-b-1"
+            );
+            project.run(&format!("state rm {address}"), true);
+        }
     }
 }
 
