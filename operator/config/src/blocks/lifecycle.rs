@@ -192,7 +192,7 @@ pub(crate) fn path(traversal: &Traversal) -> Path {
         .collect()
 }
 
-const NOT_ONE_RESOURCE: Message = (
+pub(crate) const NOT_ONE_RESOURCE: Message = (
     "Invalid replace_triggered_by expression",
     "Each entry must refer to exactly one resource, resource instance or resource attribute.",
 );

@@ -10,6 +10,7 @@
 //! | `scope` | The placeholder values that references resolve to |
 //! | `resource`, `action`, `call`, `output`, `import`, `provisioner` | The checks for each type of block |
 //! | `repetition` | The checks of `count` and `for_each` |
+//! | `replace_triggers` | OpenTofu's checks of `replace_triggered_by` |
 //! | `deprecation` | Warnings about values that derive from deprecated attributes and outputs |
 //! | `unsupported` | Valid features that Ashlar does not support; callers run this check separately |
 //!
@@ -25,6 +26,7 @@ mod node;
 mod output;
 mod provisioner;
 mod repetition;
+mod replace_triggers;
 pub(crate) mod resource;
 mod scope;
 pub(crate) mod unsupported;

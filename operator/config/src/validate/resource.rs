@@ -36,6 +36,7 @@ impl<'t> Validator<'t> {
         let request = schema.and_then(|schema| {
             let arguments = check_arguments(resource, &config.body, schema, &instance_scope, &mut diags)?;
             check_ignore_changes(config, schema, &mut diags);
+            diags.extend(self.replace_triggers(config, &instance_scope));
             Some(ValidationRequest {
                 provider: &config.provider_config,
                 about: ValidationTarget::Resource(resource, path),

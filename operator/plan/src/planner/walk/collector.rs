@@ -12,12 +12,13 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::{AbsResource, ConfigResource, Mode, ModuleInstance, ResourceInstance};
+use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, Mode, ModuleInstance, ResourceInstance};
 use ashlar_value::Value;
 
 use super::{
     PlanWalk,
     observed::observed_resources,
+    replace_triggers,
     results::{Record, Visit, WalkResults},
     upstream::{ObjectChange, ResourceSummary, Upstream},
 };
@@ -202,7 +203,9 @@ impl<'w, 'a> Collector<'w, 'a> {
             }
 
             let changes = summary.changes.entry(module.clone()).or_default();
-            changes.is_altered |= change.action == Action::Update || change.action.is_replace();
+            // A placeholder only previews the creations of a later plan.
+            changes.is_altered |= change.address.key != InstanceKey::Wildcard
+                && replace_triggers::is_triggering(change.action, self.walk.options.dialect);
             if change.deposed.is_none() {
                 let after = self.trigger_values.get(&change.address).unwrap_or(&change.after);
                 let entry = ObjectChange {

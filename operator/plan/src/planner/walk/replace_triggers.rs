@@ -2,12 +2,14 @@
 //!
 //! Each entry of the list is a *trigger*, and *fires* if it requires the replacement of the instance that declares it.
 //! A trigger is looked up in the changes planned so far (`Upstream`), which yields a [`SubjectChange`].
+//!
+//! Behavior reference: Terraform and OpenTofu `eval_context_builtin.go`, OpenTofu `internal/plans/action.go`.
 
 use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Reference, Subject, reference_errors, references};
 use ashlar_syntax::{Expr, Literal, Step};
-use ashlar_value::{Number, Type, Value, ops};
+use ashlar_value::{Dialect, Number, Type, Value, ops};
 
 use super::{static_traversal::static_traversal, upstream::Upstream};
 use crate::{
@@ -17,7 +19,14 @@ use crate::{
 
 const INVALID_SUMMARY: &str = "Invalid replace_triggered_by expression";
 
-/// Whether any trigger of the instance fires. Updates and replacements fire a trigger, but creations do not.
+/// Whether this action fires the triggers that name its object. A creation does so only in OpenTofu, since version 1.12.
+pub(super) fn is_triggering(action: Action, dialect: Dialect) -> bool {
+    action == Action::Update
+        || action.is_replace()
+        || (action == Action::Create && dialect == Dialect::OpenTofu)
+}
+
+/// Whether any trigger of the instance fires.
 pub(super) fn is_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> Result<bool, Diags> {
     if instance.engine.mode == Mode::RefreshOnly {
         return Ok(false);
@@ -30,7 +39,7 @@ pub(super) fn is_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> 
 }
 
 /// Whether a trigger may fire for a *placeholder*, which represents the instances of a resource whose keys are not
-/// known yet. Without a key, the triggers cannot be evaluated exactly, so an update or replacement of any instance of a
+/// known yet. Without a key, the triggers cannot be evaluated exactly, so a triggering change of any instance of a
 /// referenced resource counts.
 pub(super) fn may_be_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> bool {
     let triggers = instance.config.lifecycle.replace_triggered_by.iter();
@@ -61,9 +70,9 @@ pub(crate) fn deferral_warning(address: &ResourceInstance) -> Diag {
 /// The planned outcome for the subject of a trigger, which is the resource, instance or attribute that it names.
 enum SubjectChange {
     Unaltered,
-    /// The subject is updated or replaced.
+    /// The subject has a triggering change.
     Altered,
-    /// The referenced instance is updated or replaced, but the trigger names only a part of it. `differs` is whether
+    /// The referenced instance has a triggering change, but the trigger names only a part of it. `differs` is whether
     /// the value or the marks of that part change.
     Part {
         differs: bool,
@@ -77,6 +86,7 @@ fn subject_change(
     resource: &AbsResource,
     key: &InstanceKey,
     steps: &[Step],
+    dialect: Dialect,
 ) -> Option<SubjectChange> {
     if let Some(Expansion::Unknown) = upstream.expansion(resource) {
         // The referenced resource is deferred, because its instances are unknown. The instance that declares the
@@ -92,7 +102,7 @@ fn subject_change(
         _ => planned.current.get(key)?,
     };
 
-    if change.action != Action::Update && !change.action.is_replace() {
+    if !is_triggering(change.action, dialect) {
         return Some(SubjectChange::Unaltered);
     }
     if steps.is_empty() {
@@ -117,7 +127,8 @@ fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Resul
     };
 
     let resource = named.within(instance.module.address.clone());
-    match subject_change(upstream, &resource, &reference.key, reference.remaining) {
+    let dialect = instance.module.module().dialect;
+    match subject_change(upstream, &resource, &reference.key, reference.remaining, dialect) {
         Some(SubjectChange::Unaltered) => Ok(false),
         Some(SubjectChange::Altered) => Ok(true),
         Some(SubjectChange::Part { differs }) => {
@@ -130,8 +141,8 @@ fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Resul
     }
 }
 
-/// The value at a path, or `None` if there is none. An attribute step never selects a map element, and a value of
-/// unknown type cannot be traversed.
+/// The value at a path, or `None` if there is none. An attribute step never selects a map element, and neither
+/// null nor a value of unknown type can be traversed.
 fn value_at(value: &Value, steps: &[Step]) -> Option<Value> {
     steps
         .iter()

@@ -35,7 +35,7 @@ pub(super) struct ResourceSummary {
 /// The planned changes of a resource in one module instance.
 #[derive(Default)]
 pub(super) struct InstanceChanges {
-    /// Whether any object is updated or replaced.
+    /// Whether the change of any object fires a `replace_triggered_by` entry that names the whole resource.
     pub(super) is_altered: bool,
     /// The change of each instance's current object. Deposed objects are omitted.
     pub(super) current: BTreeMap<InstanceKey, ObjectChange>,
