@@ -6,6 +6,7 @@ mod child_imports;
 mod data_store;
 mod evaluation_limits;
 mod provider_for_each;
+mod replace_triggers;
 mod requirements;
 mod skip_destroy;
 mod unusual_inputs;

@@ -54,7 +54,11 @@ pub(super) const CHAPTERS: &[Chapter] = &[
                  `count`.",
             ),
             row("ignore_changes", ""),
-            row("replace_triggered_by", ""),
+            row(
+                "replace_triggered_by",
+                "In OpenTofu, a creation also triggers the replacement. See \
+                 [Triggered replacements](compatibility.md#triggered-replacements).",
+            ),
             row(
                 "destroy",
                 "Must be constant. See [Retaining objects](#retaining-objects).",
