@@ -540,11 +540,11 @@ spec:
                     description: >-
                       With `Enabled` (the default), a plan needs approval under every policy if it
                       undoes a state edit, repeats cancelled changes, recreates objects that may be in
-                      another account, splits a generated value, destroys a state that is in use or that
-                      a GitOps tool still desires, or has deletions that follow a missing object, a
-                      lost file, an unpreviewed merge, a state adoption or a switch to a Flux source.
-                      `Disabled` leaves such plans to `policy`. It does not affect rejections, recoveries,
-                      other writers or PlanPolicies.
+                      another account, splits a generated value, deletes an object that the state marks
+                      as retained, destroys a state that is in use or that a GitOps tool still desires,
+                      or has deletions that follow a missing object, a lost file, an unpreviewed merge,
+                      a state adoption or a switch to a Flux source. `Disabled` leaves such plans to
+                      `policy`. It does not affect rejections, recoveries, other writers or PlanPolicies.
                     enum:
                     - Enabled
                     - Disabled
@@ -2828,7 +2828,7 @@ spec:
                         type: string
                       type: array
                     reason:
-                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`, `ObjectsMissing`, `FollowsMissingObject`, `GeneratedValueSplit`, `FilesLost`, `BackendChanged` or `DeletionNotPreviewed`."
+                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`, `ObjectsMissing`, `FollowsMissingObject`, `GeneratedValueSplit`, `ObjectsRetained`, `FilesLost`, `BackendChanged` or `DeletionNotPreviewed`."
                       type: string
                     since:
                       description: Time at which the hold began.

@@ -229,6 +229,8 @@ reasons! {
     GeneratedValueSplit,
     /// The apply identity reads other provider settings or objects than the identity of the plan.
     ApplyIdentityMismatch,
+    /// Deletions are held because the state records `lifecycle { destroy = false }` for their objects.
+    ObjectsRetained,
 }
 
 impl Reason {

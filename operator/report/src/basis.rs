@@ -14,16 +14,19 @@
 //!
 //! `CHANGE`, `UPSTREAMS`, `FILES` and the digit are the fields of [`Selection`]. `.all` stands for
 //! [`PreviewBasis::is_complete`], and `DRIFT` has the three flags of [`DriftKind`]. A `FACT` is the name of a
-//! [`Caveat`], or `outputs=FLAGS:HASH` for [`ChangedOutputs`].
+//! [`Caveat`], `outputs=FLAGS:HASH` for [`ChangedOutputs`], or `retained=FLAGS` for [`RetainedDeletions`].
 
 use std::{collections::BTreeSet, fmt};
 
-use ashlar_api::{DriftStatus, PreviewPhase, WorkspacePreview};
+use ashlar_api::{ChangeSet, DriftStatus, PreviewPhase, WorkspacePreview};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 const COMPLETE: &str = ".all";
 const OUTPUTS: &str = "outputs=";
+const RETAINED: &str = "retained=";
+/// The action of a deletion in a plan's changes.
+const DELETE: &str = "delete";
 const FACT_SEPARATOR: char = ';';
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -39,6 +42,8 @@ pub struct PreviewBasis {
     /// Set if the plan changes an output that a *dependent* reads. That is another Workspace that depends on this one.
     pub outputs: Option<ChangedOutputs>,
     pub caveats: BTreeSet<Caveat>,
+    /// Set if the plan destroys an object that the state marks as retained.
+    pub retained: Option<RetainedDeletions>,
 }
 
 /// The inputs that determine whether the change affects the Workspace at all.
@@ -71,6 +76,11 @@ pub struct ChangedOutputs {
     /// Derived from a keyed hash of the planned values.
     pub values: ShortHash,
 }
+
+/// For each address that the entry's plan deletes, in the order of its `changes`, whether the state marks an object
+/// there as retained.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RetainedDeletions(Vec<bool>);
 
 /// What limits the result of a preview. Caveats are stored in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -150,6 +160,8 @@ impl PreviewBasis {
         for fact in parts {
             if let Some(outputs) = fact.strip_prefix(OUTPUTS) {
                 basis.outputs = Some(ChangedOutputs::parse(outputs)?);
+            } else if let Some(flags) = fact.strip_prefix(RETAINED) {
+                basis.retained = Some(RetainedDeletions(parse_flags(flags)?));
             } else {
                 basis.caveats.insert(Caveat::parse(fact)?);
             }
@@ -178,6 +190,9 @@ impl fmt::Display for PreviewBasis {
         }
         for caveat in self.caveats.range(Caveat::Conflict..) {
             write!(f, "{FACT_SEPARATOR}{}", caveat.name())?;
+        }
+        if let Some(RetainedDeletions(flags)) = &self.retained {
+            write!(f, "{FACT_SEPARATOR}{RETAINED}{}", write_flags(flags))?;
         }
         Ok(())
     }
@@ -251,6 +266,27 @@ impl ChangedOutputs {
             flags: parse_flags(flags)?,
             values: ShortHash::parse(values)?,
         })
+    }
+}
+
+impl RetainedDeletions {
+    /// Selects among the deletions in `changes`, whose addresses can be patterns. Returns `None` if none is retained.
+    pub fn select(changes: &ChangeSet, is_retained: impl Fn(&str) -> bool) -> Option<Self> {
+        let flags = Vec::from_iter(changes.get(DELETE)?.iter().map(|address| is_retained(address)));
+        flags.contains(&true).then_some(Self(flags))
+    }
+
+    /// The selected deletions of the entry's plan.
+    pub fn of(entry: &WorkspacePreview) -> ChangeSet {
+        let deleted = entry.plan.as_ref().and_then(|plan| plan.changes.get(DELETE));
+        let retained = PreviewBasis::of(entry).and_then(|basis| basis.retained);
+        let Some((deleted, Self(flags))) = deleted.zip(retained) else {
+            return ChangeSet::new();
+        };
+
+        let selected = deleted.iter().zip(flags).filter(|(_, is_retained)| *is_retained);
+        let addresses = selected.map(|(address, _)| address.clone()).collect();
+        ChangeSet::from([(DELETE.to_owned(), addresses)])
     }
 }
 

@@ -215,6 +215,7 @@ const fn classify(reason: Reason) -> Option<ReasonClass> {
         | Reason::ObjectsMissing
         | Reason::FollowsMissingObject
         | Reason::GeneratedValueSplit
+        | Reason::ObjectsRetained
         | Reason::FilesLost
         | Reason::BackendChanged
         | Reason::DeletionNotPreviewed => ReasonClass::NeedsApproval,

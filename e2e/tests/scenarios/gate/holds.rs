@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     kiln::NAME,
-    workspaces::unattended::{Unattended, causes, holds, pot, pots, ready},
+    workspaces::unattended::{Unattended, assert_warning, causes, holds, pot, pots, ready},
 };
 
 #[track_caller]
@@ -404,5 +404,64 @@ fn destroy_false_is_held_as_a_forget_and_outlasts_the_workspace() -> Result<()> 
     app.namespace()
         .kubectl(&["delete", "workspace", NAME, "--timeout=120s"])?;
     assert_eq!(app.objects()?, "pot-a-1");
+    Ok(())
+}
+
+// Guards: guarantee a-retained-object-is-not-destroyed-silently
+#[test]
+fn deleting_an_object_that_opentofu_retained_needs_approval() -> Result<()> {
+    let retained = |name, glaze| {
+        pot(
+            name,
+            &format!("glaze = \"{glaze}\"\nlifecycle {{ destroy = false }}"),
+        )
+    };
+    let app = Unattended::start("marked", &pots("c"), json!({"dialect": "OpenTofu"}))?;
+    app.push(&(retained("a", "red") + &retained("b", "red") + &pots("c")))?;
+
+    // In the Terraform dialect, ordinary changes need no approval, and an update keeps the mark.
+    app.edit(json!({"dialect": "Terraform"}))?;
+    assert_eq!(
+        ready(&app.push(&(pots("b") + &retained("a", "blue")))?),
+        "Applied"
+    );
+    let objects = app.objects()?;
+    assert_eq!(objects.split(' ').count(), 2, "{objects}");
+
+    let workspace = app.push(&pots("b"))?;
+    assert_held(&workspace, "ObjectsRetained: delete kiln_pot.a");
+    assert_warning(&workspace, "Retained objects will be destroyed");
+    let text = message(&workspace, "Ready");
+    assert!(
+        text.contains("delete kiln_pot.a") && text.contains("spec.dialect"),
+        "{text}"
+    );
+    let review = app.explain()?;
+    assert!(review.contains("Retained objects will be destroyed"), "{review}");
+
+    // The remedy ends the hold. The plan forgets `a`, and `b` stays marked.
+    app.edit(json!({"suspend": true}))?;
+    app.commit(&retained("b", "red"))?;
+    let workspace = app.edit(json!({"suspend": false, "dialect": "OpenTofu"}))?;
+    assert_eq!(
+        (ready(&workspace), holds(&workspace)),
+        ("Applied".to_owned(), vec![])
+    );
+    assert_eq!(app.objects()?, objects);
+
+    // The destroy of a deleted Workspace waits too, and an approval permits it.
+    app.edit(json!({"dialect": "Terraform", "deletionPolicy": "Destroy"}))?;
+    app.push(&pots("b"))?;
+    app.namespace()
+        .kubectl(&["delete", "workspace", NAME, "--wait=false"])?;
+    let workspace = app.settled(|status| status["plan"]["kind"] == "Destroy")?;
+    assert_held(&workspace, "ObjectsRetained: delete kiln_pot.b");
+    assert_eq!(app.objects()?, objects);
+    app.team.user("bob").plugin(&format!(
+        "approve {NAME} --digest {} --yes",
+        workspace["status"]["plan"]["digest"].as_str().unwrap_or_default()
+    ))?;
+    app.namespace().wait_gone(NAME)?;
+    assert_eq!(Some(app.objects()?.as_str()), objects.split(' ').next());
     Ok(())
 }

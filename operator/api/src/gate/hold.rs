@@ -24,8 +24,8 @@ pub type ChangeSet = BTreeMap<String, BTreeSet<String>>;
 #[serde(rename_all = "camelCase")]
 pub struct Hold {
     /// Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`,
-    /// `ObjectsMissing`, `FollowsMissingObject`, `GeneratedValueSplit`, `FilesLost`, `BackendChanged` or
-    /// `DeletionNotPreviewed`.
+    /// `ObjectsMissing`, `FollowsMissingObject`, `GeneratedValueSplit`, `ObjectsRetained`, `FilesLost`,
+    /// `BackendChanged` or `DeletionNotPreviewed`.
     pub reason: String,
     /// User who rejected the plan or requested the Operation, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -94,9 +94,9 @@ pub struct UnappliedPlan {
 }
 
 /// With `Enabled` (the default), a plan needs approval under every policy if it undoes a state edit, repeats
-/// cancelled changes, recreates objects that may be in another account, splits a generated value, destroys a state that is in
-/// use or that a GitOps tool still desires, or has deletions that follow a missing object, a lost file, an unpreviewed merge, a
-/// state adoption or a switch to a Flux source.
+/// cancelled changes, recreates objects that may be in another account, splits a generated value, deletes an object that the
+/// state marks as retained, destroys a state that is in use or that a GitOps tool still desires, or has deletions that
+/// follow a missing object, a lost file, an unpreviewed merge, a state adoption or a switch to a Flux source.
 /// `Disabled` leaves such plans to `policy`. It does not affect rejections, recoveries, other writers or PlanPolicies.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum Safeguards {

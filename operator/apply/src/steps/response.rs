@@ -103,7 +103,7 @@ impl ApplyContext<'_> {
             Some(identity) if is_identity_known => Some(identity),
             _ => prior.as_ref().and_then(|prior| prior.identity.clone()),
         };
-        let decoded = new_object(instance, value, applied.private.into(), status, identity);
+        let decoded = self.new_object(instance, change, value, applied.private.into(), status, identity);
 
         // Crash safety: the object is tainted until its provisioners finish, so the next plan replaces it after a crash.
         let mut stored = decoded.clone();
@@ -124,6 +124,32 @@ impl ApplyContext<'_> {
             Ok(decoded)
         }
     }
+
+    /// Combines the value that results from `change` with the metadata that the configuration determines.
+    pub(super) fn new_object(
+        &self,
+        instance: &Instance<'_, '_>,
+        change: &Change,
+        value: Value,
+        private: Arc<[u8]>,
+        status: Status,
+        identity: Option<Value>,
+    ) -> DecodedObject {
+        // The Terraform dialect records no `skip_destroy`, but must not drop one that the plan has kept. A replacement
+        // inherits it only if the configuration still retains its objects.
+        let prior = self.plan.prior_state.current(&change.address);
+        let inherits_skip_destroy = matches!(change.action, Action::Update | Action::ForgetThenCreate)
+            && prior.is_some_and(|prior| prior.skip_destroy);
+        DecodedObject {
+            value,
+            private,
+            status,
+            dependencies: instance.dependencies.clone(),
+            create_before_destroy: instance.create_before_destroy,
+            skip_destroy: instance.stores_skip_destroy() || inherits_skip_destroy,
+            identity,
+        }
+    }
 }
 
 /// Copies the marks of the planned object, except the ephemeral ones, to the value that the provider returned.
@@ -139,25 +165,6 @@ fn with_planned_marks(value: Value, planned: &Value) -> Value {
 /// Whether creation-time provisioners run after this change.
 pub(super) fn runs_provisioners(instance: &Instance<'_, '_>, change: &Change) -> bool {
     change.action != Action::Update && instance.config.provisioners.iter().any(|block| !block.on_destroy)
-}
-
-/// Combines a value with the metadata that the configuration determines.
-pub(super) fn new_object(
-    instance: &Instance<'_, '_>,
-    value: Value,
-    private: Arc<[u8]>,
-    status: Status,
-    identity: Option<Value>,
-) -> DecodedObject {
-    DecodedObject {
-        value,
-        private,
-        status,
-        dependencies: instance.dependencies.clone(),
-        create_before_destroy: instance.create_before_destroy,
-        skip_destroy: instance.stores_skip_destroy(),
-        identity,
-    }
 }
 
 /// Whether the provider reported an error. The result of a failed call need not match the plan.

@@ -21,7 +21,7 @@ use ashlar_state::Status;
 use ashlar_value::{Value, ops};
 
 use super::context::{ApplyContext, StepResult, step_result};
-use super::response::{PreparedWrite, new_object, runs_provisioners};
+use super::response::{PreparedWrite, runs_provisioners};
 use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
@@ -184,8 +184,9 @@ impl ApplyContext<'_> {
             ..
         } = write;
         let private = prior.map_or_else(Arc::default, |prior| prior.private);
-        let decoded = new_object(
+        let decoded = self.new_object(
             instance,
+            approved,
             actual.after,
             private,
             Status::Ready,

@@ -22,7 +22,7 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_reconciler::policy::Problem;
 use ashlar_report::{
-    basis::{Caveat, ChangedOutputs, DriftKind, PreviewBasis, ShortHash},
+    basis::{Caveat, ChangedOutputs, DriftKind, PreviewBasis, RetainedDeletions, ShortHash},
     check_state::record_checks,
     comment::MAX_RULES,
 };
@@ -35,6 +35,8 @@ use super::evaluation::{Evaluation, Planned, SubmissionDetails};
 /// How many earlier plans an entry retains because a user has approved or rejected them.
 const MAX_DECIDED_PLANS: usize = 4;
 const MAX_CHANGES_BYTES: usize = 2 << 10;
+const RETAINED_NOTICE: &str = "The plan destroys objects for which the state records destroy = false. Check the \
+                               Workspace's dialect, or set destroy = false in their resource or removed blocks.";
 const SHORT_RETRY: Duration = Duration::from_secs(2);
 const LONG_RETRY: Duration = Duration::from_secs(60);
 const MAX_RETRY: Duration = Duration::from_secs(3600);
@@ -322,7 +324,18 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     }
 
     let has_changes = plan.standing == Standing::Pending;
+    let changes = change_set::bounded(&planned.changes, MAX_CHANGES_BYTES);
+    // Either set can have patterns in place of its addresses.
+    let is_retained = |address: &str| {
+        let deletion = change_set::product(&[DELETE], &[address.to_owned()].into());
+        !change_set::intersection(&deletion, &planned.retained_deletions).is_empty()
+    };
+    let retained = RetainedDeletions::select(&changes, is_retained);
+    entry
+        .notes
+        .extend(retained.is_some().then(|| RETAINED_NOTICE.to_owned()));
     PreviewBasis::edit(entry, |basis| {
+        basis.retained = retained;
         basis.outputs = changed_outputs(&planned.outputs, &origin.read_outputs);
         basis.drift = if has_changes {
             plan.drift.as_ref().map(DriftKind::of)
@@ -370,7 +383,7 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
         diff: plan.diff,
         published_at,
         superseded_at: None,
-        changes: change_set::bounded(&planned.changes, MAX_CHANGES_BYTES),
+        changes,
     });
 }
 

@@ -49,6 +49,8 @@ pub(crate) struct SubmissionDetails {
 pub(crate) struct Planned {
     pub(crate) plan: PlanStatus,
     pub(crate) changes: ChangeSet,
+    /// The deletions of objects that the state marks as retained.
+    pub(crate) retained_deletions: ChangeSet,
     pub(crate) outputs: PlannedOutputs,
     pub(crate) origin: PlannedFiles,
     pub(crate) run: Option<String>,
@@ -136,6 +138,7 @@ impl Evaluation {
         Self::Planned(Box::new(Planned {
             plan: *plan,
             changes: contents.changes,
+            retained_deletions: contents.retained_deletions,
             outputs: contents.planned_outputs.unwrap_or_default(),
             origin,
             run,

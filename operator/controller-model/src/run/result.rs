@@ -140,6 +140,9 @@ pub struct PlanContents {
     /// The changes of a retry or a drift correction that write a generated value to only some of its users.
     #[serde(default, skip_serializing_if = "ChangeSet::is_empty")]
     pub splitting_values: ChangeSet,
+    /// The deletions of objects for which the state records `lifecycle { destroy = false }`.
+    #[serde(default, skip_serializing_if = "ChangeSet::is_empty")]
+    pub retained_deletions: ChangeSet,
     /// The plan's value of [`Contradiction::readings`], if it has changes and an apply identity.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub readings: Option<String>,

@@ -28,6 +28,7 @@ use super::{
     walk_runner::WalkRunner,
 };
 use crate::{
+    analysis::retained,
     graph::{GraphInputs, Node, order::DependencyOrder, subgraphs::refresh_only_subgraph},
     model::{
         Action, Change, CheckStatus, DeferredChange, FunctionResults, Mode, Plan, Step, resource_schema,
@@ -218,6 +219,7 @@ pub(super) fn assemble_plan(inputs: Inputs<'_>, scheduled: ScheduledWalk) -> Pla
         diags.push(generation_warning());
     }
 
+    diags.extend(retained::warning(&plan));
     PlanResult {
         plan: Some(plan),
         diags,

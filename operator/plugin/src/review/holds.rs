@@ -98,6 +98,9 @@ fn remedy(workspace: &Workspace, hold: &Hold) -> String {
         Some(Reason::GeneratedValueSplit) => {
             "increase the *_wo_version argument of every resource that uses the value".to_owned()
         }
+        Some(Reason::ObjectsRetained) => {
+            "check spec.dialect, or set destroy = false for these objects in the configuration".to_owned()
+        }
         _ if awaits_full_plan => format!(
             "{} or wait for the next check. The latest plan lacks them, but it did not read every object",
             run("reconcile", &[])

@@ -29,6 +29,7 @@ fn every_released_form_is_written_as_it_was_read() {
         ".all;unplanned",
         ".all;removed",
         ".all.010;limit;outputs=011:00000000000000dd;conflict;deferred",
+        ".all;deferred;retained=010",
     ] {
         assert_round_trip(&format!("{START}{end}"));
         assert_round_trip(&format!("00000000000000ee{START}{end}"));

@@ -8,5 +8,6 @@ mod evaluation_limits;
 mod provider_for_each;
 mod replace_triggers;
 mod requirements;
+mod retained_objects;
 mod skip_destroy;
 mod unusual_inputs;

@@ -44,6 +44,7 @@ impl Fixture {
         let planned = Planned {
             plan,
             changes: BTreeMap::new(),
+            retained_deletions: BTreeMap::new(),
             outputs: PlannedOutputs::default(),
             origin: PlannedFiles::default(),
             run: None,

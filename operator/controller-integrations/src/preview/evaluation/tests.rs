@@ -1,8 +1,11 @@
 //! The results that prove less than they seem to, as an entry records them.
 
 use ashlar_api::{PlanStatus, PreviewPhase, Standing, WorkspacePreview};
-use ashlar_controller_model::run::result::{Outcome, PlanContents};
-use ashlar_report::basis::Caveat;
+use ashlar_controller_model::{
+    changes::change_set::{self, DELETE},
+    run::result::{Outcome, PlanContents},
+};
+use ashlar_report::basis::{Caveat, RetainedDeletions};
 use jiff::Timestamp;
 
 use super::{Evaluation, PlannedFiles};
@@ -79,5 +82,29 @@ fn deferred_changes_make_a_preview_incomplete_even_without_other_changes() {
             (Caveat::Deferred.applies_to(&entry), has_note),
             (deferred > 0, deferred > 0)
         );
+    }
+}
+
+#[test]
+fn an_entry_records_its_retained_deletions_even_among_patterns() {
+    let deletions =
+        |addresses: &[String]| change_set::product(&[DELETE], &addresses.iter().cloned().collect());
+    for count in [3, 500] {
+        let addresses = Vec::from_iter((0..count).map(|index| format!("a.disk[{index}]")));
+        for retained in [deletions(&[]), deletions(&addresses[1..2])] {
+            let contents = PlanContents {
+                changes: deletions(&addresses),
+                retained_deletions: retained.clone(),
+                ..with_outputs()
+            };
+            let entry = planned(examples::pending_plan(), contents, false);
+            assert_eq!(entry.notes.is_empty(), retained.is_empty());
+            let recorded = RetainedDeletions::of(&entry);
+            if count == 3 || retained.is_empty() {
+                assert_eq!(recorded, retained);
+            } else {
+                assert_eq!(change_set::intersection(&recorded, &retained), retained);
+            }
+        }
     }
 }

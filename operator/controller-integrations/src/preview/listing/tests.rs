@@ -107,6 +107,7 @@ impl Request {
         let planned = Planned {
             plan: examples::pending_plan(),
             changes: BTreeMap::new(),
+            retained_deletions: BTreeMap::new(),
             outputs: PlannedOutputs {
                 changed: changed.iter().map(|name| (*name).to_owned()).collect(),
                 ..PlannedOutputs::default()

@@ -5,7 +5,8 @@
 //! is active.
 
 use ashlar_api::{
-    CheckResult, Hold, RequiredChecks, RuleResult, Standing, Workspace, WorkspaceSpec, WorkspaceStatus,
+    ChangeSet, CheckResult, Hold, RequiredChecks, RuleResult, Standing, Workspace, WorkspaceSpec,
+    WorkspaceStatus,
 };
 use ashlar_controller_model::{changes::change_set::DELETE, run::request::last_applied};
 use jiff::Timestamp;
@@ -29,6 +30,8 @@ pub(crate) struct AssumedMerge<'a> {
     pub(crate) pull_request: Option<i64>,
     /// `None` if an earlier release skipped the preview.
     pub(crate) plan: Option<PendingPlan<'a>>,
+    /// The plan's deletions of objects that the state marks as retained.
+    pub(crate) retained_deletions: ChangeSet,
     /// The rules that match the plan. They must be complete, and come from the current rules.
     pub(crate) rule_results: &'a [RuleResult],
     /// The results of the preview's checks. The checks run again after the merge, and are assumed to give the same
@@ -51,7 +54,14 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
     let no_status = WorkspaceStatus::default();
     let status = workspace.status.as_ref().unwrap_or(&no_status);
 
-    let holds = holds::after_merge(workspace, plan, &merge.decisions, merge.admission, now);
+    let holds = holds::after_merge(
+        workspace,
+        plan,
+        &merge.retained_deletions,
+        &merge.decisions,
+        merge.admission,
+        now,
+    );
     let findings = findings(merge, status, &holds);
     let observed_plan = plan.map(|plan| observe_plan(spec, plan, &holds));
     let correction = plan.map_or(Correction::Allowed, |plan| {

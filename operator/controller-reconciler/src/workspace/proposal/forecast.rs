@@ -12,7 +12,7 @@ use ashlar_controller_model::{
     run::request::plan_kind,
 };
 use ashlar_policy::Review;
-use ashlar_report::forecast::Forecast;
+use ashlar_report::{basis::RetainedDeletions, forecast::Forecast};
 use ashlar_status::StatusView;
 use jiff::Timestamp;
 
@@ -120,6 +120,7 @@ impl ForecastFacts<'_> {
             workspace: self.workspace,
             pull_request: preview.request.map(|request| request.number),
             plan,
+            retained_deletions: RetainedDeletions::of(entry),
             rule_results: &entry.rules,
             check_results: &without_attribute_names(&entry.checks),
             decisions: self.decisions(preview.request, &entry.name),

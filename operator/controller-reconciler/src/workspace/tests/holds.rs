@@ -193,6 +193,24 @@ async fn a_deletion_after_a_lost_file_is_held_unless_safeguards_are_disabled() {
     assert!(fixture.starts_apply().await);
 }
 
+// Guards: guarantee a-retained-object-is-not-destroyed-silently
+#[tokio::test]
+async fn the_deletion_of_a_retained_object_is_held_unless_safeguards_are_disabled() {
+    let fixture = replanning("create a.b").await;
+    let contents = PlanContents {
+        changes: parse("delete a.b, delete a.c"),
+        retained_deletions: parse("delete a.b"),
+        ..PlanContents::default()
+    };
+    finish_plan_from(&fixture, OTHER, contents).await;
+    assert_contains(
+        fixture.held().await,
+        "would delete a.b, although the state records",
+    );
+    fixture.edit(json!({"approval": {"safeguards": "Disabled"}}));
+    assert!(fixture.starts_apply().await);
+}
+
 #[tokio::test]
 async fn the_hold_of_another_writer_ends_only_on_evidence() {
     for (later, is_held) in [(None, true), (Some(true), true), (Some(false), false)] {

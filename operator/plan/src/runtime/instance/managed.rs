@@ -203,6 +203,15 @@ impl Instance<'_, '_> {
         self.config.lifecycle.skips_destroy() && self.engine.tree.root().dialect == Dialect::OpenTofu
     }
 
+    /// Whether an object keeps the `skip_destroy` that OpenTofu has recorded. The Terraform dialect does not follow that
+    /// record, but needs it to warn about a later deletion. A missing `destroy` argument does not remove it, because the
+    /// argument may be in a `.tofu` file, which this dialect does not read.
+    fn keeps_skip_destroy(&self) -> bool {
+        let lifecycle = &self.config.lifecycle;
+        let allows_destroy = lifecycle.destroy.is_some() && !lifecycle.skips_destroy();
+        self.engine.tree.root().dialect == Dialect::Terraform && !allows_destroy
+    }
+
     /// Adds the configured lifecycle flags and dependencies to an object. Returns whether its dependencies differed.
     fn update_metadata(
         &self,
@@ -211,7 +220,8 @@ impl Instance<'_, '_> {
         options: &Options,
     ) -> bool {
         let dependencies_changed = decoded.dependencies != self.dependencies;
-        decoded.skip_destroy = self.stores_skip_destroy();
+        decoded.skip_destroy =
+            self.stores_skip_destroy() || (decoded.skip_destroy && self.keeps_skip_destroy());
 
         // As in Terraform, an import alone records neither the replacement order nor dependencies.
         if importing.is_none() {

@@ -119,7 +119,7 @@ pub struct DecodedObject {
     pub dependencies: Arc<[ConfigResource]>,
     /// The recorded `create_before_destroy` flag.
     pub create_before_destroy: bool,
-    /// Whether the object is forgotten instead of destroyed. OpenTofu only.
+    /// Whether the OpenTofu dialect forgets the object instead of destroying it.
     pub skip_destroy: bool,
     /// Its identity.
     pub identity: Option<Value>,

@@ -164,6 +164,7 @@ impl FakeExecutor {
         Evaluation::Planned(Box::new(Planned {
             plan,
             changes: BTreeMap::new(),
+            retained_deletions: BTreeMap::new(),
             outputs,
             origin: PlannedFiles {
                 head_commit: subject.head.clone(),

@@ -1,5 +1,6 @@
-//! The [holds](super) that begin when a plan finds objects or files unexpectedly missing. A *hold* makes a change need
-//! approval in every plan that contains it. The module `end` calls this one after each plan.
+//! The [holds](super) that begin when a plan may lose something by accident, such as an object that only seems to be
+//! missing. A *hold* makes a change need approval in every plan that contains it. The module `end` calls this one after
+//! each plan.
 //!
 //! - `ObjectsMissing`: objects are *lost*, which means that they may only seem to be missing because their provider
 //!   uses the wrong account. The plan would create them again, or drop them from the state.
@@ -7,10 +8,11 @@
 //!   result from that.
 //! - `FollowsMissingObject`: the plan destroys existing objects only because another one is missing.
 //! - `GeneratedValueSplit`: a retry or a drift correction writes a generated value to only some of its users.
+//! - `ObjectsRetained`: the plan destroys objects for which the state records `lifecycle { destroy = false }`.
 //!
-//! Every plan that can change objects decides about the last two again, so they hold only changes of that plan.
+//! Every plan that can change objects decides about the last three again, so they hold only changes of that plan.
 
-use ashlar_api::{PlanKind, Reason, WorkspaceStatus};
+use ashlar_api::{ChangeSet, PlanKind, Reason, WorkspaceStatus};
 use ashlar_controller_model::{changes::change_set, run::result::PlanContents};
 use jiff::Timestamp;
 
@@ -56,14 +58,17 @@ pub(super) fn hold(status: &mut WorkspaceStatus, contents: &PlanContents, now: T
     for (reason, changes) in [
         (Reason::FollowsMissingObject, &contents.following_missing),
         (Reason::GeneratedValueSplit, &contents.splitting_values),
+        (Reason::ObjectsRetained, &contents.retained_deletions),
     ] {
-        for hold in status
-            .holds
-            .iter_mut()
-            .filter(|hold| hold.reason == reason.as_str())
-        {
-            hold.changes = change_set::intersection(&hold.changes, changes);
-        }
-        begin::add(status, begin::new(reason, None, changes, now));
+        replace(status, reason, changes, now);
     }
+}
+
+/// Holds exactly `changes` for this reason. A change that was already held keeps the start of its hold.
+pub(super) fn replace(status: &mut WorkspaceStatus, reason: Reason, changes: &ChangeSet, now: Timestamp) {
+    let holds = status.holds.iter_mut();
+    for hold in holds.filter(|hold| hold.reason == reason.as_str()) {
+        hold.changes = change_set::intersection(&hold.changes, changes);
+    }
+    begin::add(status, begin::new(reason, None, changes, now));
 }

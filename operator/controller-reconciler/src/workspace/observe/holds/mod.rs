@@ -21,7 +21,7 @@
 //! | `limit` | Merges and broadens holds that exceed the size limits |
 //! | `previews` | The holds of pull requests |
 //! | `state_edits` | The holds after an Operation or another tool has edited the state |
-//! | `losses` | The holds for missing objects and files |
+//! | `losses` | The holds for missing objects and files, split values and retained objects |
 //! | `recovery` | The hold after a `Recover` Operation |
 //! | `backend` | The hold after another tool has written the module's backend |
 //!
@@ -166,10 +166,11 @@ fn merge_stored_copy(status: &mut WorkspaceStatus, record: &StateRecord, run: Op
 }
 
 /// The holds that the Workspace would have if a preview's `plan` became its own. They are the current holds, updated
-/// only for the decisions of users.
+/// only for the decisions of users and for the plan's deletions of retained objects.
 pub(crate) fn after_merge(
     workspace: &Workspace,
     plan: Option<PendingPlan<'_>>,
+    retained_deletions: &ChangeSet,
     decisions: &Decisions,
     admission: &Admission,
     now: Timestamp,
@@ -185,6 +186,7 @@ pub(crate) fn after_merge(
 
     let rejected = plan.and_then(|plan| begin::of_rejected_plan(plan.digest, plan.changes?, reviews, now));
     begin::add_rejections(&mut status, rejected.into_iter().collect());
+    losses::replace(&mut status, Reason::ObjectsRetained, retained_deletions, now);
     status.holds
 }
 

@@ -3,7 +3,7 @@
 //! A *hold* lists changes that need approval in any later plan, for example because a user rejected them.
 //! `observe::holds` maintains the holds.
 
-use ashlar_api::{ChangeSet, Hold, Reason, escape_line};
+use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, escape_line};
 use ashlar_controller_model::changes::change_set;
 
 use crate::workspace::{observation::Observation, obstacles::obstacle::Obstacle};
@@ -70,6 +70,9 @@ fn message(hold: &Hold, changes: &ChangeSet) -> String {
         Some(Reason::GeneratedValueSplit) => format!(
             "Only some of the resources that use a generated value would get its new version if the plan were to {list}."
         ),
+        Some(Reason::ObjectsRetained) => {
+            format!("The plan would {list}, although the state records lifecycle {{ destroy = false }}.")
+        }
         Some(Reason::FilesLost) => {
             format!("A generated file was lost, moved or not kept, so the plan would {list}.")
         }
@@ -120,6 +123,15 @@ fn advice(observed: &Observation, hold: &Hold) -> String {
             "Increase the *_wo_version argument of every resource that uses the value; status.plan.warnings names them. \
              An approval gives them different values, so use the following only if that is harmless."
                 .to_owned()
+        }
+        Some(Reason::ObjectsRetained) => {
+            let is_destroy = observed.pending_plan().is_some_and(|plan| plan.kind == PlanKind::Destroy);
+            // A destroy ignores `removed` blocks.
+            let blocks = if is_destroy { "resource" } else { "resource or removed" };
+            format!(
+                "If the configuration is written for OpenTofu, check that spec.dialect is OpenTofu. To keep the \
+                 objects, set destroy = false in their {blocks} blocks. An approval destroys them."
+            )
         }
         Some(Reason::FilesLost) => {
             "status.plan.warnings has the cause. If a file was not kept, every plan repeats this until you \

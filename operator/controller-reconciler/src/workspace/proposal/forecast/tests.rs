@@ -5,6 +5,7 @@ use ashlar_api::{
     Standing, UnappliedPlan, WorkspaceKey, WorkspaceStatus,
 };
 use ashlar_controller_model::{changes::change_set::parse, reporting::time::status_time};
+use ashlar_report::basis::PreviewBasis;
 use serde_json::{Value, json};
 
 use super::*;
@@ -22,6 +23,8 @@ struct Case {
     results: Vec<RuleResult>,
     checks: Vec<CheckResult>,
     changes: ChangeSet,
+    /// The address of an object that the state marks as retained.
+    retained: &'static str,
     drift: Option<DriftStatus>,
     upstream: Result<Upstream, String>,
     is_new_to_flux: Result<bool, String>,
@@ -42,6 +45,7 @@ impl Case {
             results: Vec::new(),
             checks: Vec::new(),
             changes: parse("update a.db, create a.b"),
+            retained: "",
             drift: None,
             upstream: Ok(Upstream::default()),
             is_new_to_flux: Ok(false),
@@ -98,7 +102,7 @@ impl Case {
     }
 
     fn forecast(&self) -> Forecast {
-        let entry = WorkspacePreview {
+        let mut entry = WorkspacePreview {
             name: "app".to_owned(),
             plan: Some(PreviewPlan {
                 digest: DIGEST.to_owned(),
@@ -109,6 +113,8 @@ impl Case {
             checks: self.checks.clone(),
             ..WorkspacePreview::default()
         };
+        let retained = RetainedDeletions::select(&self.changes, |address| address == self.retained);
+        PreviewBasis::edit(&mut entry, |basis| basis.retained = retained);
         let spec = PullRequestSpec {
             repository: "infra".to_owned(),
             number: 7,
@@ -285,6 +291,23 @@ fn the_first_deletion_from_a_flux_source_needs_approval() {
     assert_eq!(case.reasons(), [""; 0]);
     case.changes = parse("delete a.db");
     assert_eq!(case.reasons(), ["SourceChanged"]);
+}
+
+// Guards: guarantee a-retained-object-is-not-destroyed-silently
+#[test]
+fn the_deletion_of_a_retained_object_is_held_after_the_merge() {
+    let mut case = Case::auto();
+    case.retained = "a.db";
+    assert_eq!(case.reasons(), [""; 0]);
+    case.changes = parse("delete a.cache, delete a.db, delete a.web");
+    assert_eq!(case.reasons(), ["ChangesHeld"]);
+    assert_eq!(case.forecast().held, parse("delete a.db"));
+
+    // The plan after the merge decides again about the hold of the Workspace's own plan.
+    let hold = json!({"reason": "ObjectsRetained", "since": "1970-01-01T00:00:00Z", "changes": {"delete": ["a.db"]}});
+    case.status().holds.push(serde_json::from_value(hold).unwrap());
+    case.retained = "";
+    assert_eq!(case.reasons(), [""; 0]);
 }
 
 #[test]

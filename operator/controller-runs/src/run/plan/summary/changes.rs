@@ -60,6 +60,8 @@ pub(crate) fn contents(
     }
     let moves = moves::of_plan(plan);
     follow_changes(&mut lost, &moves);
+    let retained = plan.retained_deletions().into_iter();
+    let retained = retained.map(|change| change.address.to_string()).collect();
 
     PlanContents {
         readings: None,
@@ -72,6 +74,7 @@ pub(crate) fn contents(
             &planned(&[CREATE, UPDATE], &losses.splitting_values),
             MAX_BYTES,
         ),
+        retained_deletions: change_set::bounded(&planned(&[DELETE], &retained), MAX_BYTES),
         is_backend_changed: None,
         moves: bounded(moves),
         is_exhaustive: plan.options.refresh
