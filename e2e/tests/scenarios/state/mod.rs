@@ -5,6 +5,7 @@ mod cli_locks;
 mod encryption;
 mod interchange;
 mod module_backend;
+mod moved_resources;
 mod required_encryption;
 mod restore;
 mod restored_replica;
