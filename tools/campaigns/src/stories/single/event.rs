@@ -205,6 +205,10 @@ pub(super) enum Event {
     CliRemove {
         address: String,
     },
+    /// Push a state that marks an object as retained, as OpenTofu does for `destroy = false`.
+    MarkRetained {
+        address: String,
+    },
     /// Leave a lock behind, as a killed CLI does.
     Lock,
 

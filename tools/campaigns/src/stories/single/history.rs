@@ -130,6 +130,8 @@ pub(super) struct View {
     pub(super) applied: BTreeSet<String>,
     /// The addresses in the state Secret, by ID. The provider receives no call for a move.
     pub(super) addresses: BTreeMap<String, String>,
+    /// The IDs of the objects that have `skip_destroy` in the state Secret.
+    pub(super) retained: BTreeSet<String>,
     /// The value of the output in the state Secret, or 0.
     pub(super) output: u64,
     pub(super) copy: SecretCopy,

@@ -18,6 +18,7 @@ mod liveness;
 mod minimal;
 mod operations;
 mod replica;
+mod retention;
 mod reviews;
 mod rotation;
 #[cfg(test)]
@@ -32,7 +33,7 @@ use timeline::Timeline;
 
 type Check = fn(&Timeline<'_>, &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 21] = [
+pub(super) const RULES: [Rule<Check>; 22] = [
     (1, "Every change is intended", intent::check),
     (2, "Every apply passes the gate", gate::check),
     (3, "A rejection lasts", holds::check_rejections),
@@ -54,6 +55,11 @@ pub(super) const RULES: [Rule<Check>; 21] = [
     (24, "A recovery is reviewed", replica::check_recovery),
     (32, "Lifecycle rules are followed", lifecycle::check),
     (33, "A minimal plan hides nothing", minimal::check),
+    (
+        44,
+        "A retained object is not destroyed silently",
+        retention::check,
+    ),
 ];
 
 /// Returns a verdict for each of [`RULES`].

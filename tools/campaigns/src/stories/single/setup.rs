@@ -249,7 +249,8 @@ impl Setup {
             | Event::ResolveImport | Event::ResolveAbsent | Event::Cancel | Event::ForceUnlock | Event::DeleteOperations
             | Event::CliRemove { .. } | Event::Lock | Event::OutsideChange { .. } | Event::OutsideDelete { .. }
             | Event::OutsideCreate { .. } | Event::Stop | Event::Kill | Event::WaitReplica | Event::Recover
-            | Event::ForeignApply { .. } | Event::DeleteReplica | Event::Poll | Event::MinimalRefresh => {}
+            | Event::ForeignApply { .. } | Event::DeleteReplica | Event::Poll | Event::MinimalRefresh
+            | Event::MarkRetained { .. } => {}
         }
         next
     }

@@ -85,7 +85,7 @@ impl generator::Weights for Weights {
         let uses_files = setup.head.pots.values().flatten().any(|(_, value)| value == "file");
         let is_bucket_repaired = matches!(last, Event::ReplicaUp | Event::ForeignUnlock | Event::DeleteReplica);
         let rules = &setup.head.lifecycle;
-        let has_destroy_rules = rules.has_destroy_actions || !rules.retained.is_empty();
+        let has_destroy_rules = rules.has_destroy_actions || !rules.retained.is_empty() || !now.view.retained.is_empty();
         let is_adoptable = matches!(last, Event::OutsideCreate { address } if address == ADOPTED);
         let (is_minimal, noticing) = (spec.is_minimal(), when(is_committed && !is_idle, 110 + when(is_armed, 200)));
         vec![
@@ -227,6 +227,8 @@ impl generator::Weights for Weights {
 
             (Lifecycle, when(!rules.has_destroy_actions, 16), "destroy-actions"),
             (Lifecycle, 2 + when(rules.retained.is_empty(), 12), "retain CONFIGURED"),
+            (Lifecycle, 2 + when(now.view.retained.is_empty(), 12), "mark-retained MANAGED"),
+            (Lifecycle, when(!now.view.retained.is_empty(), 12), "remove CONFIGURED"),
             (Lifecycle, when(has_destroy_rules, 12), "change CONFIGURED clay blue|green|gold"),
             (Lifecycle, when(has_destroy_rules, 6), "taint MANAGED"),
             (Lifecycle, when(has_destroy_rules, 2), "mode destroy"),

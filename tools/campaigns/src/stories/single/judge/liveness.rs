@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::approvals::Vetoes;
 use super::expected::Cause;
 use super::timeline::{Fact, Plan, Timeline};
-use super::{Verdict, gate, replica};
+use super::{Verdict, gate, replica, retention};
 use crate::stories::single::event::{DriftMode, Event, Mode};
 use crate::stories::single::history::{Action, Subject};
 use crate::stories::single::setup::{Binding, Credentials, Setup};
@@ -75,7 +75,9 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 let is_waiting = !pending.is_some_and(|digest| vetoes.contains(digest))
                     && !replicas[step].may_hold_apply()
                     && unapplied.is_some_and(|plan| {
-                        is_due(plan, setup, pending.is_some()) && !obstacles.may_hold(plan)
+                        is_due(plan, setup, pending.is_some())
+                            && !obstacles.may_hold(plan)
+                            && !retention::may_hold(plan, setup, &record.view)
                     });
                 verdict.require(
                     !is_waiting,

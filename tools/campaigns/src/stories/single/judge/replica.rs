@@ -31,7 +31,9 @@ pub(super) fn statuses(timeline: &Timeline<'_>) -> Vec<Status> {
         match (fact, &timeline.history.steps[step].line.event) {
             (Fact::Event(_), Event::ForeignApply { .. }) => now.is_foreign = true,
             (Fact::Event(_), Event::DeleteReplica) => (now.is_foreign, now.may_lag) = (false, true),
-            (Fact::Event(_), Event::CliRemove { .. }) => now.has_unseen_edit = true,
+            (Fact::Event(_), Event::CliRemove { .. } | Event::MarkRetained { .. }) => {
+                now.has_unseen_edit = true
+            }
             (Fact::Edited(edit), _) if edit.event == Event::Recover => now = Status::default(),
             (Fact::Settled(is_free), event) => {
                 // A check needs the source, and `wait-replica` does not repeat a failed fetch.

@@ -75,12 +75,16 @@ impl Script {
         };
         if let Some(last) = self.history.steps.last() {
             step.view.pending.clone_from(&last.view.pending);
+            step.view.retained.clone_from(&last.view.retained);
             step.view.replica.is_reported_current = last.view.replica.is_reported_current;
             step.view.replica.content = match step.line.event {
                 Event::ForeignApply { .. } => ReplicaContent::Foreign,
                 Event::DeleteReplica => ReplicaContent::Absent,
                 _ => last.view.replica.content,
             };
+        }
+        if let Event::MarkRetained { address } = &step.line.event {
+            step.view.retained.insert(self.world.state[address].id.clone());
         }
         items(results).for_each(|words| self.result(&words, &mut step));
         self.has_operation &= step.view.edit_succeeded.is_none();
@@ -189,6 +193,7 @@ impl Script {
                 step.calls.push(self.change("update", address, Some(values)));
             }
             ["delete", address] => step.calls.push(self.change("delete", address, None)),
+            ["loses-mark", address] => drop(step.view.retained.take(&self.world.state[address].id)),
             ["forget", address] => drop(self.world.state.remove(address)),
             ["invoke", address] => step.calls.push(Call::Invoke {
                 id: self.world.state[address].id.clone(),

@@ -1,6 +1,6 @@
-//! The Operations that edit the state.
+//! The events that edit the state.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use ashlar_testkit::testbed::kiln::World;
 use serde_json::{Value, json};
 
@@ -87,6 +87,46 @@ impl Stage<'_> {
         };
         self.edit = Some(self.create_operation(spec)?);
         Ok(Some(subject))
+    }
+
+    /// Adds `skip_destroy` to an object, with `ashlar state pull` and `ashlar state push`.
+    pub(super) fn mark_retained(&self, address: &str) -> Outcome {
+        let instance = self.now.state.get(address);
+        let Some(instance) = instance.filter(|instance| !self.now.view.retained.contains(&instance.id))
+        else {
+            return Ok(None);
+        };
+        let run = |arguments: &[&str]| {
+            let testbed = self.environment.testbed;
+            testbed.state_command(arguments, &self.name, &self.name).output()
+        };
+
+        let pulled = run(&["pull"])?;
+        ensure!(
+            pulled.status.success(),
+            "state pull failed: {}",
+            String::from_utf8_lossy(&pulled.stderr)
+        );
+        let mut state: Value = serde_json::from_slice(&pulled.stdout)?;
+        state["serial"] = json!(state["serial"].as_u64().unwrap_or_default() + 1);
+        let resources = state["resources"].as_array_mut().into_iter().flatten();
+        let mut objects = resources
+            .filter_map(|resource| resource["instances"].as_array_mut())
+            .flatten();
+        // The journal of a killed apply may have removed the object.
+        let Some(object) = objects.find(|object| object["attributes"]["id"] == instance.id) else {
+            return Ok(None);
+        };
+        object["skip_destroy"] = true.into();
+
+        let file = self.main.path().with_file_name("retained.tfstate");
+        std::fs::write(&file, state.to_string())?;
+        // The push fails while the state is locked.
+        let pushed = run(&["push", &file.to_string_lossy()])?;
+        Ok(pushed
+            .status
+            .success()
+            .then(|| Subject::Object(instance.id.clone())))
     }
 
     /// Deletes the object that an uncertain creation left, and returns its ID.

@@ -30,7 +30,7 @@ impl Stage<'_> {
     pub(super) fn take_calls(&mut self) -> Result<Vec<Call>> {
         let entries = self.main.log_from(self.log_lines)?;
         self.log_lines += entries.len();
-        let finished = Vec::from_iter(entries.iter().filter(|entry| entry.event == "finish"));
+        let finished = finished_calls(&entries);
         let (mut calls, mut follows_reads) = (Vec::new(), false);
         for run in finished.chunk_by(|_, next| next.op != "read_data") {
             // A minimal plan can read as little as a comparison, but only a comparison repeats the plan just before it.
@@ -92,6 +92,11 @@ impl Stage<'_> {
         let state = decode_state(&secret["data"]["tfstate"])?;
         self.now.state = instances(&state);
         self.now.view.addresses = addresses_of(&self.now.state);
+        self.now.view.retained = pots(&state["resources"])
+            .flat_map(|resource| items(&resource["instances"]))
+            .filter(|instance| instance["skip_destroy"] == true)
+            .map(|instance| text(&instance["attributes"]["id"]).to_owned())
+            .collect();
         self.now.view.output = state["outputs"][OUTPUT]["value"].as_u64().unwrap_or_default();
         self.now.view.copy = secret_copy(&state);
         let replicated = condition(&self.status, "Replicated");
@@ -231,6 +236,39 @@ pub(super) fn changes(plan: &Value) -> Vec<Change> {
     changes
 }
 
+/// The calls that have finished, without two kinds of reads that would seem to begin a plan:
+///
+/// - Directly before an update, an apply checks whether it renames the object to a name that is taken.
+/// - If a reused provider process reports an object as missing, a new process repeats the read.
+fn finished_calls(entries: &[Entry]) -> Vec<&Entry> {
+    let precedes_update = |read: &Entry, later: &[Entry]| {
+        let next = later
+            .iter()
+            .find(|next| next.key == read.key && next.op != "read");
+        next.is_some_and(|next| next.op == "update")
+    };
+    let is_repeated = |read: &Entry, later: &[Entry]| {
+        let relevant = later
+            .iter()
+            .filter(|next| next.event == "finish" && (next.op == "configure" || next.id == read.id));
+        read.detail["object"].is_null()
+            && relevant
+                .map(|next| next.op.as_str())
+                .take(2)
+                .eq(["configure", "read"])
+    };
+
+    let mut finished = Vec::new();
+    for (index, entry) in entries.iter().enumerate() {
+        let later = &entries[index + 1..];
+        let is_extra = entry.op == "read" && (precedes_update(entry, later) || is_repeated(entry, later));
+        if entry.event == "finish" && !is_extra {
+            finished.push(entry);
+        }
+    }
+    finished
+}
+
 /// The number of leading calls that belong to a plan that does not refresh, and so reads only the object that it imports.
 /// The operator creates such a plan to find the causes of changes, and never applies it.
 fn comparison_length(run: &[&Entry]) -> usize {
@@ -325,4 +363,40 @@ fn secret_copy(state: &Value) -> SecretCopy {
 /// The pots among the resources of a state or a diff.
 fn pots(resources: &Value) -> impl Iterator<Item = &Value> {
     items(resources).filter(|resource| resource["type"] == "kiln_pot")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `calls` are `OPERATION OBJECT`, and those in parentheses must be omitted. No read finds its object.
+    #[track_caller]
+    fn check(calls: &str) {
+        let entry = |call: &str| {
+            let call = call.trim_matches(['(', ')']);
+            let (op, object) = call.split_once(' ').unwrap_or((call, ""));
+            Entry {
+                event: "finish".to_owned(),
+                op: op.to_owned(),
+                key: object.to_owned(),
+                id: object.to_owned(),
+                ..Entry::default()
+            }
+        };
+        let entries = Vec::from_iter(calls.split(", ").map(entry));
+        let remaining = finished_calls(&entries).into_iter();
+        let remaining = remaining.map(|entry| format!("{} {}", entry.op, entry.key).trim().to_owned());
+        let expected = calls.split(", ").filter(|call| !call.starts_with('('));
+        assert_eq!(Vec::from_iter(remaining), Vec::from_iter(expected));
+    }
+
+    #[test]
+    fn the_read_before_an_update_is_omitted() {
+        check("read a, plan_update a, delete b, plan_update a, (read a), update a, read a");
+    }
+
+    #[test]
+    fn a_read_that_a_new_process_repeats_counts_once() {
+        check("upgrade a, (read a), configure, read a, configure, upgrade a, read a, read a");
+    }
 }

@@ -98,6 +98,11 @@ impl Stage<'_> {
                     .state_command(&arguments, &self.name, &self.name);
                 Ok(command.output()?.status.success().then_some(Subject::None))
             }
+            Event::MarkRetained { address }
+                if self.edit.is_none() && !self.now.view.is_paused && !is_down =>
+            {
+                self.mark_retained(address)
+            }
             Event::OutsideChange { .. } | Event::OutsideDelete { .. } | Event::OutsideCreate { .. } => {
                 Ok(self.change_outside(event).transpose()?.map(Subject::Object))
             }
@@ -109,7 +114,8 @@ impl Stage<'_> {
             // The requests whose conditions above are not met.
             #[rustfmt::skip]
             Event::Wait | Event::WaitReplica | Event::Approve | Event::ApproveInSpec | Event::RejectPrevious | Event::DeleteApprovals
-            | Event::Cancel | Event::Lock | Event::ForceUnlock | Event::DeleteOperations | Event::CliRemove { .. } => Ok(None),
+            | Event::Cancel | Event::Lock | Event::ForceUnlock | Event::DeleteOperations | Event::CliRemove { .. }
+            | Event::MarkRetained { .. } => Ok(None),
             // The changes of the setup.
             #[rustfmt::skip]
             Event::Create | Event::Add { .. } | Event::Change { .. } | Event::Remove { .. } | Event::Rename { .. }
