@@ -1,7 +1,7 @@
 //! A Workspace that is restored from a backup, while its replica may have a later state.
 
 use anyhow::{Context, Result};
-use ashlar_e2e::{eventually, message};
+use ashlar_e2e::{condition, eventually, message};
 use serde_json::{Value, json};
 
 use crate::{
@@ -125,8 +125,21 @@ fn an_outdated_state_reaches_neither_the_outputs_nor_a_dependent() -> Result<()>
     assert_eq!(published(&stack)?, "Mg==");
     namespace.request("reader", "1")?;
     for name in ["reference", "reader"] {
-        let plan = namespace.wait_reason(name, "Applied")?["status"]["plan"].take();
-        assert_eq!(plan["summary"]["text"], "+2 ~0 -0");
+        // A retry can apply before the request arrives, and the requested plan then replaces the reason `Applied`.
+        let status = namespace.wait(name, "it has applied a plan", |workspace| {
+            let is_ready = condition(workspace, "Ready").as_deref() == Some("True");
+            (is_ready && workspace["status"]["lastAppliedPlan"].is_string())
+                .then(|| workspace["status"].clone())
+        })?;
+        assert_eq!(
+            status["spentPlans"],
+            json!([status["lastAppliedPlan"]]),
+            "{status:#}"
+        );
+        assert_eq!(
+            status["state"]["addresses"],
+            json!(["terraform_data.a[0]", "terraform_data.a[1]"])
+        );
     }
 
     // After that comparison, a conflict is reported, but withholds nothing.
