@@ -3,11 +3,12 @@
 use std::{
     env,
     os::unix::fs::symlink,
+    path::Path,
     process::{Command, Output},
 };
 
 use anyhow::{Result, ensure};
-use ashlar_e2e::{Hosts, eventually, message};
+use ashlar_e2e::{Bench, Hosts, eventually, message};
 use ashlar_testkit::{
     testbed::moto::Moto,
     tools::{self, Group},
@@ -91,12 +92,12 @@ struct Workstation {
 }
 
 impl Workstation {
-    fn new(team: &Team) -> Result<Self> {
+    fn new(ashlar: &Path) -> Result<Self> {
         let tools = tools::build(&[Group::Terraform, Group::Terragrunt, Group::Moto])?;
         let (hosts, moto, home) = (Hosts::start()?, Moto::start(&tools)?, tempfile::tempdir()?);
         symlink(tools.path("ASHLAR_TERRAGRUNT")?, home.path().join("terragrunt"))?;
         symlink(tools.path("ASHLAR_TERRAFORM")?, home.path().join("terraform"))?;
-        symlink(&team.namespace.bench.ashlar, home.path().join("kubectl-ashlar"))?;
+        symlink(ashlar, home.path().join("kubectl-ashlar"))?;
         hosts.commit(
             "infra",
             &[
@@ -179,7 +180,7 @@ fn create_secret(team: &Team, name: &str, keys: &[&str]) -> Result<()> {
 #[test]
 fn a_stack_goes_from_a_trial_to_an_applied_commit() -> Result<()> {
     let team = Team::new("terragrunt", &[])?;
-    let (namespace, user) = (&team.namespace, Workstation::new(&team)?);
+    let (namespace, user) = (&team.namespace, Workstation::new(&team.namespace.bench.ashlar)?);
     team.grant("bob", "editor")?;
     let bob = team.user("bob");
     user.terragrunt("network", "apply -auto-approve --backend-bootstrap")?;
@@ -230,4 +231,32 @@ fn a_stack_goes_from_a_trial_to_an_applied_commit() -> Result<()> {
     eventually("the replica has the commit", || {
         Ok(user.terragrunt("app", "output subnets")?.contains("net-a,net-b"))
     })
+}
+
+#[test]
+fn an_autoinclude_file_leaks_nothing_whether_or_not_terragrunt_merges_it() -> Result<()> {
+    let user = Workstation::new(&Bench::open()?.ashlar)?;
+    let autoinclude = "inputs = { zones = [get_env(\"TOKEN\")] }";
+    user.hosts.commit(
+        "infra",
+        &[("live/network/terragrunt.autoinclude.hcl", autoinclude)],
+    )?;
+
+    // Before version 1.1, only this experiment merges the file.
+    for (variable, is_merged) in [("TG_EXPERIMENT=stack-dependencies ", true), ("", false)] {
+        let line = format!("{variable}kubectl-ashlar create --url https://git.test/infra.git");
+        let output = succeed(&mut user.command("network", &line)?)?;
+        assert!(!format!("{output:?}").contains("CANARY"), "{output:?}");
+        let (manifest, notes) = (
+            String::from_utf8(output.stdout)?,
+            String::from_utf8(output.stderr)?,
+        );
+        assert_eq!(manifest.contains("key: zones"), is_merged, "{manifest}");
+        assert_eq!(
+            notes.contains("terragrunt.autoinclude.hcl"),
+            !is_merged,
+            "{notes}"
+        );
+    }
+    Ok(())
 }
