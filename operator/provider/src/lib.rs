@@ -66,7 +66,8 @@ mod sandbox;
 mod schema;
 mod sidecar;
 
-pub use builtin::{Builtin, UuidGenerator, decode_backend};
+pub use ashlar_backend::decode_backend;
+pub use builtin::{Builtin, UuidGenerator};
 #[doc(hidden)]
 pub use compat::*;
 pub use memory::{MemoryGate, container_memory_limit, container_memory_percent, has_spare_memory};

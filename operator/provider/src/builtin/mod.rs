@@ -31,7 +31,6 @@ use ashlar_value::{
 };
 use async_trait::async_trait;
 
-pub use self::remote_state::decode_backend;
 use self::{
     common::{attribute, check_resource_type, error, failure, schema},
     data::{DATA_TYPE, DATA_TYPE_WITH_STORE, data_schema, data_schema_with_store, read_only_errors},

@@ -2,19 +2,21 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use ashlar_diag::Severity;
 use ashlar_port::{ProviderDiag, SecretString};
 use ashlar_value::{Path, Type, Value, convert};
 
-use crate::builtin::common::error;
-
 /// The summary of errors in a backend's arguments.
-pub(super) const INVALID: &str = "Invalid backend configuration";
+pub const INVALID: &str = "Invalid backend configuration";
 
-/// An error about the argument `name` of the data source itself.
-pub(super) fn attribute_error(name: &str, summary: &str, detail: impl Into<String>) -> ProviderDiag {
+/// An error about the argument `name` of `terraform_remote_state` itself.
+pub fn attribute_error(name: &str, summary: &str, detail: impl Into<String>) -> ProviderDiag {
     ProviderDiag {
+        severity: Severity::Error,
+        summary: summary.to_owned(),
+        detail: detail.into(),
         path: Some(Path::root().attr(name)),
-        ..error(summary, detail)
+        fault: None,
     }
 }
 

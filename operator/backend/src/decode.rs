@@ -55,11 +55,7 @@ pub fn decode_backend(kind: &str, arguments: &Value, dialect: Dialect) -> Result
 }
 
 /// Passes known, unmarked `values` to the decoder of their backend.
-pub(super) fn decode(
-    backend: &str,
-    values: &Value,
-    dialect: Dialect,
-) -> Result<BackendLocation, ProviderDiag> {
+pub fn decode(backend: &str, values: &Value, dialect: Dialect) -> Result<BackendLocation, ProviderDiag> {
     let arguments = Arguments::new(backend, values);
     let object = |backend| BackendLocation::Object(Box::new(backend));
     Ok(match backend {

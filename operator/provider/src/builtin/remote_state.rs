@@ -2,30 +2,12 @@
 //!
 //! The caller's [`RemoteStateReader`] decides which states are readable and which outputs are sensitive.
 //!
-//! - `backend_block`: selects the decoder for a backend type
-//! - `basic` (`local` and `kubernetes`), `http`, `s3`, `gcs`, `azure` and `hcp` (`remote` and `cloud`): those decoders
-//! - `arguments`: reads typed arguments for the decoders
-//!
-//! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/data_source_state.go`,
-//! `internal/backend/local` and `internal/backend/remote-state/kubernetes`.
+//! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/data_source_state.go`.
 
-mod arguments;
-mod azure;
-mod backend_block;
-mod basic;
-mod gcs;
-mod hcp;
-mod http;
-mod s3;
-
+use ashlar_backend::{INVALID, attribute_error, decode};
 use ashlar_port::{BackendLocation, Deferred, ProviderDiag, ProviderResponse, RemoteStateReader};
 use ashlar_value::{Dialect, Type, Value};
 
-pub use self::backend_block::decode_backend;
-use self::{
-    arguments::{INVALID, attribute_error},
-    backend_block::decode,
-};
 use super::common::{failure, get};
 
 const DEFAULT_WORKSPACE: &str = "default";
