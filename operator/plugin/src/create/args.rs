@@ -5,23 +5,31 @@ use std::path::PathBuf;
 use ashlar_value::Dialect;
 use serde_json::Value as Json;
 
-use super::{checkout::Checkout, credentials, environment, note::Note, source, stack::Stack, terragrunt};
+use super::{
+    answer::option, checkout::Checkout, credentials, environment, note::Note, source, stack::Stack,
+    survey::Survey, terragrunt,
+};
 use crate::names;
 
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// Directory of the root module or Terragrunt unit, or the directory to search with --recursive.
+    /// Directory of the root module or Terragrunt unit. With --recursive, one or more directories to search.
     #[arg(value_name = "DIR", default_value = ".")]
-    pub(super) directory: PathBuf,
-    /// Print a Workspace for each root module, environment and Terragrunt unit in DIR, and a table of what each needs.
+    pub(super) directories: Vec<PathBuf>,
+    /// Print a Workspace for each root module, environment and Terragrunt unit in DIR, and report what each needs.
     ///
-    /// If a directory fails, the others are still printed, and the exit status is 1.
-    #[arg(long, conflicts_with_all = ["name", "var_file", "backend_config", "terraform_workspace", "no_detect"])]
+    /// The other options apply to all of them. In --var-file, --backend-config, --terraform-workspace, --env and --aws-role,
+    /// `{environment}`, `{directory}`, `{parent}` and `{path}` are replaced for each Workspace, and `{path:N}` omits the first N
+    /// directories. If a directory fails, the others are still printed, and the exit status is 1.
+    #[arg(long, conflicts_with = "name")]
     pub(super) recursive: bool,
+    /// With --recursive, a directory not to search, except for each DIR inside it. Repeat for several.
+    #[arg(long, value_name = "DIR", requires = "recursive")]
+    pub(super) exclude: Vec<PathBuf>,
     /// Name of the Workspace. Defaults to the directory and the environment, as in `network-prod`.
     #[arg(long, value_parser = names::parse)]
     pub(super) name: Option<String>,
-    /// Language dialect: terraform or opentofu. By default, it is detected from the configuration and the lock file.
+    /// Language dialect: terraform or opentofu. By default, it follows the module, its lock file and the repository's scripts.
     #[arg(long)]
     pub(super) dialect: Option<Dialect>,
     #[command(flatten)]
@@ -33,18 +41,44 @@ pub(crate) struct Args {
 }
 
 impl Args {
-    /// Converts a Terragrunt unit, and applies the environment options to it. Values that may be secret are not
-    /// printed. The Workspace reads them from the last Secret that `--vars-from` names.
+    /// Converts a Terragrunt unit, without the environment options. Values that may be secret are not printed. The Workspace
+    /// reads them from the last Secret that `--vars-from` names.
     pub(super) fn convert_unit(
         &self,
         unit: &Checkout,
+        survey: &Survey,
         git: &Json,
         notes: &mut Vec<Note>,
     ) -> anyhow::Result<Stack> {
         let secret = self.credentials.vars_from.last().map(String::as_str);
         let has_workspace = self.environment.terraform_workspace.is_some();
-        let mut stack = terragrunt::convert(unit, git, self.dialect, notes, secret, has_workspace)?;
-        stack.add_options(&self.environment)?;
-        Ok(stack)
+        let stack = terragrunt::convert(
+            unit,
+            git,
+            survey.dialect(unit, self.dialect),
+            notes,
+            secret,
+            has_workspace,
+        )?;
+        Ok(Stack {
+            scripts: survey.scripts(&unit.path),
+            ..stack
+        })
     }
+
+    /// The options that another command must repeat. They omit the directories and `--environment`.
+    pub(super) fn repeat(&self) -> Vec<String> {
+        let dialect = self.dialect.map(dialect_option);
+        [
+            Vec::from_iter(dialect),
+            self.environment.repeat(),
+            self.source.repeat(),
+            self.credentials.repeat(),
+        ]
+        .concat()
+    }
+}
+
+pub(super) fn dialect_option(dialect: Dialect) -> String {
+    option("--dialect", &dialect.name().to_lowercase())
 }

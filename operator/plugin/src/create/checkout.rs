@@ -206,6 +206,11 @@ impl Checkout {
         Ok(text)
     }
 
+    /// Reads a file that is only searched, whatever its encoding.
+    pub(super) fn read_lossy(&self, file: &str) -> anyhow::Result<String> {
+        Ok(String::from_utf8_lossy(&self.read_bytes(file)?).into_owned())
+    }
+
     fn read_bytes(&self, file: &str) -> anyhow::Result<Vec<u8>> {
         let path = self.follow_plain_links(file);
         // Reading a link to a device or a pipe may never end.
@@ -235,6 +240,17 @@ impl Checkout {
             full = root.join(&name);
         }
         full
+    }
+
+    /// The paths in the repository that [`Self::locate`] tries for a file, which need not exist.
+    pub(super) fn readings(&self, file: &str) -> Vec<String> {
+        let current = canonical(".")
+            .ok()
+            .and_then(|current| below(&self.repository.root, &current));
+        let starts = [Some(self.path.clone()), current].into_iter().flatten();
+        starts
+            .map(|start| relative_path("", &format!("{start}/{file}")))
+            .collect()
     }
 
     /// Finds the file that an option names, and returns its path relative to the root module. It looks in the module's

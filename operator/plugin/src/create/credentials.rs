@@ -8,44 +8,14 @@ use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client};
 use serde_json::{Value as Json, json};
 
-use super::{module::RootModule, note::Note};
+use super::{answer::option, environment::Placeholders};
 use crate::{
     cluster::api_error,
     generated::{compact, is_variable_name},
     names,
 };
 
-const CLOUDS: [Cloud; 4] = [
-    Cloud {
-        provider: "aws",
-        backend: Some("s3"),
-        variable_prefix: "AWS_",
-    },
-    Cloud {
-        provider: "google",
-        backend: Some("gcs"),
-        variable_prefix: "GOOGLE_",
-    },
-    Cloud {
-        provider: "azurerm",
-        backend: Some("azurerm"),
-        variable_prefix: "ARM_",
-    },
-    Cloud {
-        provider: "tfe",
-        backend: None,
-        variable_prefix: "TFE_",
-    },
-];
-
-/// A provider and a backend that read their credentials from the same environment variables.
-struct Cloud {
-    provider: &'static str,
-    backend: Option<&'static str>,
-    variable_prefix: &'static str,
-}
-
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 #[command(next_help_heading = "Credential options")]
 pub(super) struct CredentialArgs {
     /// Secret whose keys become environment variables of the providers and the backend. Repeat for several.
@@ -68,6 +38,9 @@ pub(super) struct CredentialArgs {
     /// AWS role to assume with a token of the ServiceAccount.
     #[arg(long, value_name = "ARN", requires = "service_account")]
     aws_role: Option<String>,
+    /// Secret and name of the entry whose key encrypts the state. The production values require it.
+    #[arg(long, value_name = "SECRET:KEY", value_parser = parse_encryption)]
+    state_encryption: Option<(String, String)>,
 }
 
 impl CredentialArgs {
@@ -152,34 +125,60 @@ impl CredentialArgs {
         compact([("configRefs", references.collect())])
     }
 
-    /// One line for each cloud that the module uses without credentials.
-    pub(super) fn missing(&self, module: &RootModule, env: &BTreeMap<String, Json>) -> Vec<Note> {
-        let is_supplied = |prefix: &str| {
-            !self.provider_config.is_empty()
-                || env.keys().any(|name| {
-                    name.starts_with(prefix) && (is_credential_variable(name) || name == "AWS_ROLE_ARN")
-                })
-        };
-
-        let mut notes = Vec::new();
-        for Cloud {
-            provider,
-            backend,
-            variable_prefix,
-        } in CLOUDS
-        {
-            let uses_backend = backend.is_some() && module.backend.as_deref() == backend;
-            let is_used = uses_backend || module.providers.contains(provider);
-            if is_used && !is_supplied(variable_prefix) {
-                let text = format!(
-                    "The Workspace has no credentials for {provider}. Pass --env-from with a Secret of \
-                     {variable_prefix}* variables, or --provider-config."
-                );
-                notes.push(Note::need(format!("credentials: {provider}"), text));
-            }
+    /// Returns `spec.state.encryption`.
+    pub(super) fn encryption(&self) -> Json {
+        match &self.state_encryption {
+            Some((secret, key)) => json!({"secretRef": {"name": secret}, "activeKey": key}),
+            None => Json::Null,
         }
-        notes
     }
+
+    /// The values that can have placeholders.
+    pub(super) fn values(&self) -> impl Iterator<Item = &String> {
+        self.env.iter().chain(&self.aws_role)
+    }
+
+    pub(super) fn expand(&self, placeholders: &Placeholders) -> anyhow::Result<Self> {
+        let mut args = self.clone();
+        for value in args.env.iter_mut().chain(&mut args.aws_role) {
+            *value = placeholders.expand(value)?;
+        }
+        Ok(args)
+    }
+
+    /// The options, for another command.
+    pub(super) fn repeat(&self) -> Vec<String> {
+        let encryption = self
+            .state_encryption
+            .as_ref()
+            .map(|(secret, key)| format!("{secret}:{key}"));
+        let options = [
+            ("--env-from", &self.env_from[..]),
+            ("--env", &self.env),
+            ("--vars-from", &self.vars_from),
+            ("--provider-config", &self.provider_config),
+            ("--service-account", self.service_account.as_slice()),
+            ("--aws-role", self.aws_role.as_slice()),
+            ("--state-encryption", encryption.as_slice()),
+        ];
+        let words = options
+            .into_iter()
+            .flat_map(|(name, values)| values.iter().map(move |value| option(name, value)));
+        words.collect()
+    }
+}
+
+fn parse_encryption(text: &str) -> Result<(String, String), &'static str> {
+    let is_key = |key: &str| {
+        !key.is_empty()
+            && key
+                .bytes()
+                .all(|byte| byte.is_ascii_alphanumeric() || b"-._".contains(&byte))
+    };
+    let parts = text.split_once(':').filter(|(_, key)| is_key(key));
+    let (secret, key) =
+        parts.ok_or("expected SECRET:KEY, where KEY is the name of an entry of the Secret")?;
+    Ok((names::parse(secret)?, key.to_owned()))
 }
 
 /// Whether a value has a URL with a user, query or fragment, a private key, or the external ID of an AWS role.

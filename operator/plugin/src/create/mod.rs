@@ -9,30 +9,36 @@
 //! | Module | Purpose |
 //! |---|---|
 //! | `args`, `credentials`, `source` | The options, and the fields of the Workspace for credentials and for Git |
-//! | `checkout` | The files that Git tracks |
-//! | `outline`, `module`, `values` | Reading any module, the root module, and variable and backend files |
-//! | `catalog`, `label`, `pairing` | Finding variable and backend files, and grouping them into environments by name |
-//! | `environment`, `terraform_workspace` | Selecting one environment, and detecting the use of Terraform workspaces |
+//! | `checkout`, `survey` | The files that Git tracks, and what they show about the use of the root modules |
+//! | `outline`, `module`, `children`, `values` | Reading any module, the root module, its children, and variable and backend files |
+//! | `infer` | The pure step that finds a module's variable and backend files |
+//! | `environment`, `terraform_workspace` | Selecting environments, and detecting the use of Terraform workspaces |
 //! | `stack`, `backend`, `name` | Building the Workspace, its `spec.state` and its default name |
+//! | `needs` | What the Workspace lacks |
 //! | `terragrunt` | Converting a Terragrunt unit to a stack |
 //! | `recursive` | `--recursive`: all stacks below a directory |
-//! | `note`, `words` | The messages for the user, and splitting names into words |
+//! | `evidence`, `note`, `answer` | The reason for each choice, the messages, and the options that meet a need |
+//! | `words`, `glob` | Splitting and matching names |
 
+mod answer;
 mod args;
 mod backend;
-mod catalog;
 mod checkout;
+mod children;
 mod credentials;
 mod environment;
-mod label;
+mod evidence;
+mod glob;
+mod infer;
 mod module;
 mod name;
+mod needs;
 mod note;
 mod outline;
-mod pairing;
 mod recursive;
 mod source;
 mod stack;
+mod survey;
 mod terraform_workspace;
 mod terragrunt;
 #[cfg(test)]
@@ -42,12 +48,20 @@ mod words;
 
 use std::collections::BTreeMap;
 
+use anyhow::bail;
 use ashlar_api::escape_line;
 use kube::Client;
 use serde_json::Value as Json;
 
-use self::{checkout::Checkout, environment::Environment, module::RootModule, note::Note, stack::Stack};
-use super::generated::render;
+use self::{
+    checkout::Checkout,
+    environment::Root,
+    evidence::Decision,
+    module::RootModule,
+    note::Note,
+    stack::{Stack, render},
+    survey::Survey,
+};
 use crate::printer::Printer;
 
 pub(crate) use self::args::Args;
@@ -63,8 +77,8 @@ pub(crate) async fn run(
         return recursive::run(&args, namespace, printer);
     }
 
-    let (workspace, notes) = generate(&args, namespace, &|line| printer.note(line))?;
-    printer.result(&render(&workspace));
+    let (workspace, decisions, notes) = generate(&args, namespace, &|line| printer.note(line))?;
+    printer.result(&render(&workspace, &decisions));
 
     let name = workspace["metadata"]["name"].as_str().unwrap_or_default();
     let scope = namespace.map(|name| format!("-n {name} ")).unwrap_or_default();
@@ -72,35 +86,58 @@ pub(crate) async fn run(
         "Workspace {name} only plans. After you apply the manifest, run: kubectl ashlar plan \
              {scope}{name}"
     ));
-    for note in notes {
-        printer.note(&escape_line(&format!("  - {}", note.text)));
+    for line in decisions
+        .iter()
+        .map(ToString::to_string)
+        .chain(notes.into_iter().map(|note| note.text))
+    {
+        printer.note(&escape_line(&format!("  - {line}")));
     }
     Ok(())
 }
 
-/// Returns the Workspace, and a note for each thing that is missing or was assumed.
+/// Returns the Workspace, its decisions, and a note for each thing that is missing or was assumed.
 fn generate(
     args: &Args,
     namespace: Option<&str>,
     progress: &dyn Fn(&str),
-) -> anyhow::Result<(Json, Vec<Note>)> {
+) -> anyhow::Result<(Json, Vec<Decision>, Vec<Note>)> {
+    let [directory] = &args.directories[..] else {
+        bail!("Pass one directory, or add --recursive.");
+    };
     let mut notes = Vec::new();
-    let checkout = Checkout::open(&args.directory)?;
+    let checkout = Checkout::open(directory)?;
     let git = source::describe(&checkout, &args.source, &mut notes)?;
     let url = git["url"].as_str().unwrap_or_default();
+    let survey = Survey::read(&checkout, &mut notes);
 
     let (stack, name) = if terragrunt::is_unit(&checkout) {
         progress("Rendering the Terragrunt unit...");
-        let stack = args.convert_unit(&checkout, &git, &mut notes)?;
+        let mut stack = args.convert_unit(&checkout, &survey, &git, &mut notes)?;
+        stack.add_options(&args.environment)?;
         (stack, name::of_directory(&checkout, url))
     } else {
-        let module = RootModule::read(&checkout, &BTreeMap::new(), args.dialect, &mut notes)?;
-        let environment = Environment::select(&checkout, &module, &args.environment, &mut notes)?;
+        let module = RootModule::read(
+            &checkout,
+            &BTreeMap::new(),
+            survey.dialect(&checkout, args.dialect),
+            &mut notes,
+        )?;
+        let environment = Root::new(&checkout, &module, &survey)?.select(&args.environment, &mut notes)?;
         let name = name::derive(&checkout, url, &environment);
-        (Stack::new(&checkout, module, &git, environment), name)
+        (
+            Stack::new(
+                &checkout,
+                module,
+                &git,
+                environment,
+                survey.scripts(&checkout.path),
+            ),
+            name,
+        )
     };
 
     let name = args.name.as_deref().unwrap_or(&name);
     let workspace = stack.workspace(name, namespace, &args.credentials, &mut notes)?;
-    Ok((workspace, notes))
+    Ok((workspace, stack.decisions(&notes), notes))
 }

@@ -14,33 +14,38 @@ use ashlar_eval::evaluate_constant;
 use ashlar_value::Dialect;
 
 use super::{
-    checkout::{Checkout, ancestors},
+    answer::Answer,
+    args::dialect_option,
+    checkout::Checkout,
+    children,
+    evidence::{Basis, Choice, Evidence},
+    needs::Usage,
     note::{Note, abridge},
     outline::Outline,
-    values::{Assignments, assignments, check, inputs, is_automatic, set_argument},
+    survey::{DialectChoice, LOCK_FILE, OPENTOFU_PROVIDER},
+    values::{Assignments, assignments, check, inputs, is_automatic, set_argument, text_of},
 };
-use crate::generated::relative_path;
-
-const LOCK_FILE: &str = ".terraform.lock.hcl";
-/// The beginning of an address in a lock file that OpenTofu wrote.
-const OPENTOFU_PROVIDER: &str = "\"registry.opentofu.org/";
 
 /// What the Workspace needs to know about its root module.
 #[derive(Clone)]
 pub(super) struct RootModule {
     pub(super) dialect: Dialect,
+    pub(super) dialect_evidence: Evidence,
     /// Type of the backend, or `cloud`.
     pub(super) backend: Option<String>,
     pub(super) backend_arguments: Assignments,
-    /// Local names of the providers that the module requires, configures or uses.
-    pub(super) providers: BTreeSet<String>,
+    /// What the module and its local child modules take from the machine.
+    pub(super) usage: Usage,
     pub(super) variables: BTreeSet<String>,
     pub(super) required_variables: Vec<String>,
+    pub(super) sensitive_variables: BTreeSet<String>,
+    /// The default value of each optional variable.
+    pub(super) defaults: Assignments,
     /// Whether the module or a local child module uses `terraform.workspace`.
     pub(super) reads_workspace: bool,
     /// The `required_version` constraints that exclude every release that Ashlar implements, in the module and its
     /// local child modules.
-    pins: Vec<String>,
+    pub(super) pins: Vec<String>,
     files: Files,
     /// The keys of `spec.source.extraFiles`.
     extra_names: BTreeSet<String>,
@@ -52,7 +57,7 @@ impl RootModule {
     pub(super) fn read(
         checkout: &Checkout,
         extra_files: &BTreeMap<String, String>,
-        dialect: Option<Dialect>,
+        dialect: DialectChoice,
         notes: &mut Vec<Note>,
     ) -> anyhow::Result<Self> {
         let mut files = checkout.config_files(Dialect::OpenTofu)?;
@@ -60,8 +65,11 @@ impl RootModule {
         files.extend(config_files(extra_files));
         files.sort();
 
-        let dialect = dialect.or_else(|| uses_opentofu(checkout).then_some(Dialect::OpenTofu));
-        let (mut module, outline) = Self::parse(files, extra_files, dialect)?;
+        let lock = extra_files
+            .get(LOCK_FILE)
+            .cloned()
+            .or_else(|| checkout.read(LOCK_FILE).ok());
+        let (mut module, outline) = Self::parse(files, extra_files, lock.as_ref(), dialect)?;
         ensure!(
             !module.files.is_empty(),
             "Git tracks no .tf files in {}. Pass the directory of the root module, and commit its \
@@ -69,7 +77,7 @@ impl RootModule {
             checkout.directory.display()
         );
 
-        notes.extend(untracked_inputs(checkout, extra_files, module.dialect)?.map(Note::info));
+        notes.extend(untracked_inputs(checkout, extra_files, module.dialect)?);
         if module.dialect == Dialect::OpenTofu && Encryption::read(&module.files, "").state.is_encrypted() {
             notes.push(Note::need(
                 "an unencrypted state",
@@ -79,75 +87,57 @@ impl RootModule {
         }
         notes.extend(dangling_links(checkout));
 
-        module.add_descendants(checkout, &outline, notes);
+        children::add(&mut module, checkout, &outline, extra_files, notes);
         Ok(module)
-    }
-
-    /// Adds the facts about local child modules, and notes what any of the modules needs.
-    fn add_descendants(&mut self, checkout: &Checkout, outline: &Outline, notes: &mut Vec<Note>) {
-        let mut uses_local_exec = outline.uses_local_exec;
-        let mut calls_private_modules = outline.calls_private_modules;
-        for (path, child) in checkout.descendants(outline, self.dialect) {
-            let path = relative_path(&checkout.path, &path);
-            self.pins
-                .extend(child.pins.iter().map(|pin| format!("{path}/{pin}")));
-            self.reads_workspace |= child.reads_workspace;
-            uses_local_exec |= child.uses_local_exec;
-            calls_private_modules |= child.calls_private_modules;
-        }
-
-        if uses_local_exec {
-            notes.push(Note::need(
-                "allowLocalExec",
-                "The module has a local-exec provisioner. An administrator must set allowLocalExec in the chart.",
-            ));
-        }
-        if calls_private_modules {
-            notes.push(Note::need(
-                "credentials: child modules",
-                "A child module comes from SSH or a private registry. Add its host to spec.moduleCredentials.",
-            ));
-        }
     }
 
     /// Describes a module in another repository, whose files cannot be read. Only `extra_files` are known.
     pub(super) fn from_extra_files(
         extra_files: &BTreeMap<String, String>,
-        dialect: Option<Dialect>,
+        dialect: DialectChoice,
     ) -> anyhow::Result<Self> {
-        let (module, _) = Self::parse(config_files(extra_files), extra_files, dialect)?;
+        let (module, _) = Self::parse(
+            config_files(extra_files),
+            extra_files,
+            extra_files.get(LOCK_FILE),
+            dialect,
+        )?;
         Ok(module)
     }
 
-    /// Parses the files. Without a `dialect`, it uses OpenTofu if a file's extension or the lock file indicates
-    /// OpenTofu, or if the files are valid only in that dialect. Otherwise, it uses Terraform.
+    /// Parses the files. Unless `choice` is declared, the module's own signs of a dialect replace it.
     fn parse(
         files: Files,
         extra_files: &BTreeMap<String, String>,
-        dialect: Option<Dialect>,
+        lock: Option<&String>,
+        choice: DialectChoice,
     ) -> anyhow::Result<(Self, Outline)> {
-        if let Some(dialect) = dialect {
-            return Self::parse_as(files, extra_files, dialect);
+        if choice.evidence.basis == Basis::Declared {
+            return Self::parse_as(files, extra_files, choice);
+        }
+        if let Some(reason) = sign_of_opentofu(&files, lock) {
+            return Self::parse_as(
+                files,
+                extra_files,
+                DialectChoice::new(Dialect::OpenTofu, Evidence::declared(reason)),
+            );
         }
 
-        let has_opentofu_lock = extra_files
-            .get(LOCK_FILE)
-            .is_some_and(|text| text.contains(OPENTOFU_PROVIDER));
-        let has_opentofu_files = files.iter().any(|(name, _)| !is_config(name, Dialect::Terraform));
-        if has_opentofu_lock || has_opentofu_files {
-            return Self::parse_as(files, extra_files, Dialect::OpenTofu);
-        }
-
-        match Self::parse_as(files.clone(), extra_files, Dialect::Terraform) {
+        let other = choice.dialect.other();
+        let other = DialectChoice::new(
+            other,
+            Evidence::declared(format!("the module is valid only in {}", other.name())),
+        );
+        match Self::parse_as(files.clone(), extra_files, choice) {
             Ok(parsed) => Ok(parsed),
-            Err(error) => Self::parse_as(files, extra_files, Dialect::OpenTofu).map_err(|_| error),
+            Err(error) => Self::parse_as(files, extra_files, other).map_err(|_| error),
         }
     }
 
     fn parse_as(
         mut files: Files,
         extra_files: &BTreeMap<String, String>,
-        dialect: Dialect,
+        DialectChoice { dialect, evidence }: DialectChoice,
     ) -> anyhow::Result<(Self, Outline)> {
         files.retain(|(name, _)| is_config(name, dialect));
         let mut sources = Sources::new();
@@ -160,22 +150,19 @@ impl RootModule {
 
         let variables = || module.variables.values();
         let required = variables().filter(|variable| variable.default.is_none());
-        let declared = module.required_providers.keys().map(ToString::to_string);
-        let configured = module.providers.keys().map(|provider| provider.name.to_string());
-        let implied = module
-            .resources
-            .keys()
-            .filter_map(|resource| resource.kind.split('_').next());
+        let sensitive = variables().filter(|variable| variable.sensitive);
+        let defaults = variables()
+            .filter_map(|variable| Some((variable.name.to_string(), text_of(variable.default.as_ref()?))));
 
         let root = Self {
             dialect,
+            dialect_evidence: evidence,
             backend,
             backend_arguments: backend_arguments.unwrap_or_default(),
-            providers: declared
-                .chain(configured)
-                .chain(implied.map(str::to_owned))
-                .collect(),
-            variables: variables().map(|variable| variable.name.to_string()).collect(),
+            usage: outline.usage.clone(),
+            variables: outline.variables.clone(),
+            sensitive_variables: sensitive.map(|variable| variable.name.to_string()).collect(),
+            defaults: defaults.collect(),
             required_variables: required.map(|variable| variable.name.to_string()).collect(),
             reads_workspace: outline.reads_workspace,
             pins: outline.pins.clone(),
@@ -220,8 +207,24 @@ impl RootModule {
         Ok(arguments)
     }
 
+    /// The backend block, or else an empty one of this type.
+    pub(super) fn backend_block_or(&self, ty: &str, sources: &mut Sources) -> Option<BackendBlock> {
+        BackendBlock::read_or(&self.files, self.dialect, Some(ty), sources).0
+    }
+
+    /// A note if the repository does not show the dialect.
+    pub(super) fn dialect_note(&self) -> Option<Note> {
+        let Evidence { basis, reason } = &self.dialect_evidence;
+        let option = dialect_option(self.dialect);
+        let text = format!(
+            "The dialect is a guess: {reason}. Pass --dialect with the program that applies this stack."
+        );
+        let note = Note::need(format!("confirm {option}"), text).opens(Choice::Dialect, reason);
+        (*basis == Basis::Open).then(|| note.answered_by(Answer::Harmless(option)))
+    }
+
     /// Lists the automatic variable files and then `files`, in the order of their precedence, without the extra files.
-    fn with_automatic<'a>(&self, checkout: &'a Checkout, files: &'a [String]) -> Vec<&'a str> {
+    pub(super) fn with_automatic<'a>(&self, checkout: &'a Checkout, files: &'a [String]) -> Vec<&'a str> {
         let mut all: Vec<_> = checkout.own_files().filter(|file| is_automatic(file)).collect();
         all.retain(|file| !checkout.is_dangling(file));
         all.sort_by_key(|file| file.contains(".auto."));
@@ -285,11 +288,18 @@ fn read_backend(
     Some((block.kind().to_owned(), arguments))
 }
 
-fn uses_opentofu(checkout: &Checkout) -> bool {
-    checkout
-        .read(LOCK_FILE)
-        .is_ok_and(|text| text.contains(OPENTOFU_PROVIDER))
-        || ancestors(&checkout.path).any(|path| checkout.at(path).tracks(".opentofu-version"))
+fn sign_of_opentofu(files: &Files, lock: Option<&String>) -> Option<&'static str> {
+    let is_source =
+        |line: &str| line.contains(OPENTOFU_PROVIDER) && !line.trim_start().starts_with(['#', '/']);
+    if files.iter().any(|(name, _)| !is_config(name, Dialect::Terraform)) {
+        Some("the module has .tofu files")
+    } else if lock.is_some_and(|text| text.contains(OPENTOFU_PROVIDER)) {
+        Some("OpenTofu wrote the lock file")
+    } else if files.iter().any(|(_, text)| text.lines().any(is_source)) {
+        Some("the module uses OpenTofu's registry")
+    } else {
+        None
+    }
 }
 
 /// A note for each automatic variable file that is a link to a file which Git does not track.
@@ -313,7 +323,7 @@ fn untracked_inputs(
     checkout: &Checkout,
     extra_files: &BTreeMap<String, String>,
     dialect: Dialect,
-) -> anyhow::Result<Option<String>> {
+) -> anyhow::Result<Option<Note>> {
     let mut names: Vec<_> = fs::read_dir(&checkout.directory)?
         .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
         .filter(|name| is_config(name, dialect) || is_automatic(name) || name == LOCK_FILE)
@@ -321,11 +331,14 @@ fn untracked_inputs(
         .collect();
     names.sort();
 
-    Ok((!names.is_empty()).then(|| {
-        format!(
-            "Git does not track {}, so the operator's plan can differ from yours. Commit each file, or \
-             pass secret values with --vars-from.",
-            names.join(", ")
-        )
-    }))
+    let text = format!(
+        "Git does not track {}, so the operator's plan can differ from yours. Commit each file, or pass secret values with \
+         --vars-from.",
+        names.join(", ")
+    );
+    Ok(match &names[..] {
+        [] => None,
+        [only] if only == LOCK_FILE => Some(Note::info(text)),
+        _ => Some(Note::need(format!("untracked files: {}", abridge(&names)), text)),
+    })
 }

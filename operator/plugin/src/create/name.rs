@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{
     checkout::Checkout,
     environment::Environment,
+    evidence::{Basis, Choice},
     words::{is_listed, words},
 };
 
@@ -24,10 +25,19 @@ const FNV_PRIME: u32 = 0x0100_0193;
 /// Joins the words of the directory, the variable files, the Terraform workspace and the state's location.
 pub(super) fn derive(checkout: &Checkout, url: &str, environment: &Environment) -> String {
     let mut name = words(&of_directory(checkout, url));
-    let files = environment.variable_files.iter().map(|file| {
-        let stem = file.trim_end_matches(".json").trim_end_matches(".tfvars");
-        path_words(stem.trim_end_matches("/terraform"))
-    });
+    // Inferred files outside the module are selected only if it has a single environment.
+    let is_distinctive = |choice, file: &str| {
+        let evidence = environment.evidence.get(&choice);
+        !file.starts_with("../") || evidence.is_none_or(|evidence| evidence.basis != Basis::Inferred)
+    };
+    let files = environment
+        .variable_files
+        .iter()
+        .filter(|file| is_distinctive(Choice::VariableFiles, file))
+        .map(|file| {
+            let stem = file.trim_end_matches(".json").trim_end_matches(".tfvars");
+            path_words(stem.trim_end_matches("/terraform"))
+        });
     let workspace = environment
         .terraform_workspace
         .as_deref()
@@ -40,7 +50,11 @@ pub(super) fn derive(checkout: &Checkout, url: &str, environment: &Environment) 
 
     // The location of a state usually repeats the module and the environment, so only its new words are added.
     let backend = &environment.backend;
-    for location in backend.files.iter().chain(backend.location_settings()) {
+    let files = backend
+        .files
+        .iter()
+        .filter(|file| is_distinctive(Choice::Backend, file));
+    for location in files.chain(backend.location_settings()) {
         for word in words(location.trim_end_matches(".s3.tfbackend")) {
             if !is_listed(BACKEND_WORDS, &word) && !name.contains(&word) {
                 name.push(word);

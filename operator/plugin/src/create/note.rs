@@ -1,5 +1,7 @@
 //! The messages that accompany a generated Workspace.
 
+use super::{answer::Answer, evidence::Choice};
+
 const MAX_LISTED: usize = 5;
 
 #[derive(Clone, Debug)]
@@ -7,6 +9,9 @@ pub(super) struct Note {
     /// For something that the Workspace still needs, a few words for the table of `--recursive`.
     pub(super) summary: Option<String>,
     pub(super) text: String,
+    /// The choices that are open until the need is met, each with the reason.
+    pub(super) open: Vec<(Choice, String)>,
+    pub(super) answers: Vec<Answer>,
 }
 
 impl Note {
@@ -15,6 +20,8 @@ impl Note {
         Self {
             summary: None,
             text: text.into(),
+            open: Vec::new(),
+            answers: Vec::new(),
         }
     }
 
@@ -22,8 +29,27 @@ impl Note {
     pub(super) fn need(summary: impl Into<String>, text: impl Into<String>) -> Self {
         Self {
             summary: Some(summary.into()),
-            text: text.into(),
+            ..Self::info(text)
         }
+    }
+
+    /// Names the values of `--backend-config` that a module's backend has no use for, if there are any.
+    pub(super) fn unused_options(values: &[String]) -> Option<Self> {
+        let text = format!(
+            "The backend of this module does not take these values of --backend-config: {}.",
+            values.join(", ")
+        );
+        (!values.is_empty()).then(|| Self::info(text))
+    }
+
+    pub(super) fn opens(mut self, choice: Choice, reason: impl Into<String>) -> Self {
+        self.open.push((choice, reason.into()));
+        self
+    }
+
+    pub(super) fn answered_by(mut self, answer: Answer) -> Self {
+        self.answers.push(answer);
+        self
     }
 }
 

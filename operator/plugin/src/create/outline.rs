@@ -5,21 +5,30 @@
 
 use std::collections::BTreeSet;
 
+use ashlar_addr::Mode;
 use ashlar_config::{Files, Module, read_root, unmet_version_constraints};
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
 use ashlar_value::Dialect;
 
+use super::{needs::Usage, values::first_error};
+
 /// The facts about a module that determine whether it is a root module, and what its Workspace needs.
 #[derive(Default)]
 pub(super) struct Outline {
     pub(super) is_valid: bool,
+    /// The first error of an invalid module.
+    pub(super) error: Option<String>,
     /// Whether the module has a `backend` or `cloud` block.
     pub(super) has_backend: bool,
     pub(super) configures_providers: bool,
     /// Whether the module has a resource, a module call or an output.
     pub(super) has_content: bool,
-    pub(super) has_variables: bool,
+    /// Like `has_content`, but data sources do not count.
+    pub(super) manages: bool,
+    /// Whether the directory only has declarations that other modules share, such as variables and provider blocks.
+    pub(super) only_declares: bool,
+    pub(super) variables: BTreeSet<String>,
     pub(super) requires_variables: bool,
     /// Whether the module mentions `terraform.workspace` or `tofu.workspace`.
     pub(super) reads_workspace: bool,
@@ -28,6 +37,9 @@ pub(super) struct Outline {
     pub(super) uses_local_exec: bool,
     /// The paths of the local child modules, relative to this one.
     pub(super) calls: BTreeSet<String>,
+    /// The local paths in all `source` arguments, including those in comments.
+    pub(super) mentioned: BTreeSet<String>,
+    pub(super) usage: Usage,
     /// The `required_version` constraints that exclude every Terraform or OpenTofu release that Ashlar implements, as
     /// `FILE:LINE (CONSTRAINT)`.
     pub(super) pins: Vec<String>,
@@ -39,6 +51,7 @@ impl Outline {
         let (module, diags) = read_root(files, dialect, &mut sources);
         Self {
             is_valid: !diags.has_errors(),
+            error: first_error(&diags, &sources),
             ..Self::new(&module, files, &sources)
         }
     }
@@ -55,14 +68,28 @@ impl Outline {
             Some(format!("{}:{} ({constraints})", range.file, range.start.line))
         });
 
+        let has_backend = module.backend.is_some() || module.cloud.is_some();
+        let manages = module
+            .resources
+            .keys()
+            .any(|resource| resource.mode == Mode::Managed)
+            || !(module.calls.is_empty() && module.outputs.is_empty());
+        let is_blank = module.variables.is_empty()
+            && module.providers.is_empty()
+            && module.locals.is_empty()
+            && module.resources.is_empty();
+
         Self {
             is_valid: true,
-            has_backend: module.backend.is_some() || module.cloud.is_some(),
+            error: None,
+            has_backend,
+            manages,
+            only_declares: !has_backend && !manages && !is_blank,
             configures_providers: !module.providers.is_empty(),
             has_content: !(module.resources.is_empty()
                 && module.calls.is_empty()
                 && module.outputs.is_empty()),
-            has_variables: !module.variables.is_empty(),
+            variables: module.variables.keys().map(ToString::to_string).collect(),
             requires_variables: module
                 .variables
                 .values()
@@ -73,9 +100,25 @@ impl Outline {
                 .provisioners()
                 .any(|provisioner| &*provisioner.kind == "local-exec"),
             calls,
+            mentioned: files.iter().flat_map(|(_, text)| local_sources(text)).collect(),
+            usage: Usage::new(module),
             pins: pins.collect(),
         }
     }
+}
+
+fn local_sources(text: &str) -> impl Iterator<Item = String> {
+    text.lines().filter_map(|line| {
+        let (_, value) = line.split_once("source")?;
+        let path = value
+            .trim_start()
+            .strip_prefix('=')?
+            .trim_start()
+            .strip_prefix('"')?
+            .split('"')
+            .next()?;
+        path.starts_with('.').then(|| path.to_owned())
+    })
 }
 
 fn mentions_workspace(text: &str) -> bool {

@@ -3,7 +3,11 @@
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 
-use super::{checkout::Checkout, note::Note};
+use super::{
+    answer::{Answer, asked, option},
+    checkout::Checkout,
+    note::Note,
+};
 use crate::{generated::compact, names};
 
 #[derive(clap::Args)]
@@ -21,6 +25,23 @@ pub(super) struct SourceArgs {
     /// Secret with the repository's credentials.
     #[arg(long, value_name = "SECRET", value_parser = names::parse)]
     git_secret: Option<String>,
+}
+
+impl SourceArgs {
+    /// The options, for another command.
+    pub(super) fn repeat(&self) -> Vec<String> {
+        let url = self.url.as_deref().and_then(public_url);
+        let options = [
+            ("--remote", &self.remote),
+            ("--url", &url),
+            ("--branch", &self.branch),
+            ("--git-secret", &self.git_secret),
+        ];
+        options
+            .into_iter()
+            .filter_map(|(name, value)| Some(option(name, value.as_ref()?)))
+            .collect()
+    }
 }
 
 /// Returns `spec.source.git`.
@@ -115,6 +136,7 @@ fn repository_url(
                 "SSH needs credentials. Pass --git-secret with a Secret that has the keys identity and \
                  known_hosts.",
             )
+            .answered_by(Answer::Secret(asked("--git-secret", "", "SECRET_FOR_GIT")))
         } else {
             Note::info(
                 "The repository is fetched anonymously. If it is private, pass --git-secret with a Secret \

@@ -1,10 +1,10 @@
 //! A *stack* is a root module or Terragrunt unit with the settings that select one of its states. Each stack becomes
 //! one Workspace.
 
-use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use anyhow::ensure;
-use ashlar_api::Workspace;
+use ashlar_api::{Workspace, escape_line};
 use ashlar_command::manifest::bullets;
 use kube::Resource;
 use serde_json::{Value as Json, json};
@@ -14,12 +14,15 @@ use super::{
     checkout::Checkout,
     credentials::CredentialArgs,
     environment::{Environment, EnvironmentArgs},
+    evidence::{Choice, Decision, Evidence},
     module::RootModule,
-    note::{Note, abridge},
+    needs::Checklist,
+    note::Note,
+    survey::Script,
     terraform_workspace::WorkspaceHint,
     values::{Assignments, assignments, text},
 };
-use crate::generated::{compact, workspace_violations};
+use crate::generated::{self, compact, workspace_violations};
 
 /// Everything that goes into one Workspace, apart from its name and the credential options.
 pub(super) struct Stack {
@@ -35,10 +38,18 @@ pub(super) struct Stack {
     pub(super) depends_on: Vec<Json>,
     /// Entries of `spec.env`. A command-line option overrides an entry with the same name.
     pub(super) env: Vec<Json>,
+    /// The scripts and documents that may concern the stack, from the nearest to the farthest.
+    pub(super) scripts: Vec<Rc<Script>>,
 }
 
 impl Stack {
-    pub(super) fn new(checkout: &Checkout, module: RootModule, git: &Json, environment: Environment) -> Self {
+    pub(super) fn new(
+        checkout: &Checkout,
+        module: RootModule,
+        git: &Json,
+        environment: Environment,
+        scripts: Vec<Rc<Script>>,
+    ) -> Self {
         Self {
             checkout: checkout.clone(),
             module,
@@ -47,6 +58,7 @@ impl Stack {
             variables: Vec::new(),
             depends_on: Vec::new(),
             env: Vec::new(),
+            scripts,
         }
     }
 
@@ -68,6 +80,7 @@ impl Stack {
             variable_files,
             backend,
             terraform_workspace,
+            ..
         } = &self.environment;
         let workspace = terraform_workspace.as_deref().unwrap_or("default");
         let block = self
@@ -96,15 +109,27 @@ impl Stack {
         }
 
         let terraform_workspace = self.terraform_workspace(&backend, notes)?;
-        notes.extend(self.missing_variables(credentials, &env)?);
-        let state = environment.backend.state(module, notes);
+        let mut state = environment.backend.state(module, notes);
+        if let encryption @ Json::Object(_) = credentials.encryption() {
+            state["encryption"] = encryption;
+        }
+
         let supplied = Supplied {
             namespace,
             env: &env,
             has_provider_config: !credentials.provider_config.is_empty(),
         };
-        notes.extend(supplied.missing(module, &backend));
-        notes.extend(credentials.missing(module, &env));
+        notes.extend(supplied.missing(self, &backend, notes));
+        notes.extend(self.invalid_backend()?);
+        let files = module.with_automatic(&self.checkout, &environment.variable_files);
+        let checklist = Checklist {
+            stack: self,
+            credentials,
+            env: &env,
+            assigned: assignments(&self.checkout, files)?,
+        };
+        notes.extend(checklist.notes());
+        notes.extend(module.dialect_note());
         notes.extend(module.pin_note());
 
         let variables_from = credentials
@@ -157,41 +182,102 @@ impl Stack {
             return Ok(Some(name.to_owned()));
         }
 
+        let is_noted = notes
+            .iter()
+            .flat_map(|note| &note.open)
+            .any(|(choice, _)| *choice == Choice::TerraformWorkspace);
         if chosen.is_none()
-            && let Some(hint) = WorkspaceHint::find(&self.checkout, &self.module, backend)
+            && !is_noted
+            && let Some(hint) = WorkspaceHint::find(self, backend)
         {
             notes.push(hint.note());
         }
         Ok(chosen.map(str::to_owned))
     }
 
-    fn missing_variables(
-        &self,
-        credentials: &CredentialArgs,
-        env: &BTreeMap<String, Json>,
-    ) -> anyhow::Result<Option<Note>> {
-        let mut unset = self
-            .module
-            .unset_variables(&self.checkout, &self.environment.variable_files)?;
-        unset.retain(|name| {
-            !env.contains_key(&format!("TF_VAR_{name}"))
-                && !self.variables.iter().any(|set| set["name"] == *name)
-        });
-        if unset.is_empty() {
-            return Ok(None);
-        }
-
-        let advice = if credentials.vars_from.is_empty() {
-            "Pass --var-file or --vars-from, or add spec.variables."
-        } else {
-            "The Secrets in --vars-from must have these keys."
+    /// Each choice with its evidence. `notes` are those of the finished Workspace.
+    pub(super) fn decisions(&self, notes: &[Note]) -> Vec<Decision> {
+        let Self {
+            module, environment, ..
+        } = self;
+        let settings = environment
+            .backend
+            .settings
+            .keys()
+            .map(|name| format!("{name}=..."));
+        let backend: Vec<_> = environment
+            .backend
+            .files
+            .iter()
+            .cloned()
+            .chain(settings)
+            .collect();
+        let list = |items: &[String]| {
+            if items.is_empty() {
+                "none".to_owned()
+            } else {
+                items.join(", ")
+            }
         };
-        Ok(Some(Note::need(
-            format!("variables: {}", abridge(&unset)),
-            format!(
-                "No file sets these required variables: {}. {advice}",
-                unset.join(", ")
+        let named = text(&module.backend_arguments, "workspaces.name");
+
+        let choices = [
+            (
+                Choice::Dialect,
+                module.dialect.name().to_owned(),
+                module.dialect_evidence.clone(),
             ),
-        )))
+            (
+                Choice::Backend,
+                list(&backend),
+                Evidence::declared(if module.backend.is_some() {
+                    "the module's backend block"
+                } else {
+                    "the module has no backend block"
+                }),
+            ),
+            (
+                Choice::VariableFiles,
+                list(&environment.variable_files),
+                Evidence::inferred("no other file within reach sets the module's variables"),
+            ),
+            (
+                Choice::TerraformWorkspace,
+                environment
+                    .terraform_workspace
+                    .as_deref()
+                    .or(named)
+                    .unwrap_or("default")
+                    .to_owned(),
+                match named {
+                    Some(_) => Evidence::declared("the module's backend block"),
+                    None => Evidence::inferred("no sign of other workspaces"),
+                },
+            ),
+        ];
+        let decide = |(choice, value, default)| {
+            let open = notes
+                .iter()
+                .flat_map(|note| &note.open)
+                .find(|(open, _)| *open == choice);
+            let evidence = open
+                .map(|(_, reason)| Evidence::open(reason))
+                .or_else(|| environment.evidence.get(&choice).cloned());
+            Decision {
+                choice,
+                value,
+                evidence: evidence.unwrap_or(default),
+            }
+        };
+        choices.into_iter().map(decide).collect()
     }
+}
+
+/// Formats a manifest, with its decisions as a comment.
+pub(super) fn render(workspace: &Json, decisions: &[Decision]) -> String {
+    let comments: String = decisions
+        .iter()
+        .map(|decision| format!("# {}\n", escape_line(&decision.to_string())))
+        .collect();
+    generated::render(workspace).replacen("---\n", &format!("---\n{comments}"), 1)
 }

@@ -9,30 +9,38 @@ use std::{env, fs};
 use ashlar_command::terraform::data_dir;
 
 use super::{
+    answer::{Answer, asked},
     backend,
-    checkout::{Checkout, file_name},
-    module::RootModule,
+    checkout::{Checkout, file_name, parent},
+    evidence::{Basis, Choice},
     note::Note,
+    stack::Stack,
     values::Assignments,
 };
-
-/// A command, or the setting of a tool such as Atlantis, that selects a workspace.
-const SELECTION: &str = "(terraform|tofu).* workspace +(select|new)|TF_WORKSPACE|^[ -]*workspace: *[^ ]";
-const SCRIPTS: &str = "*.md *.mk *.ps1 *.sh *.yaml *.yml *.envrc *Jenkinsfile *Makefile *justfile";
 
 /// A sign that a module uses Terraform workspaces.
 pub(super) enum WorkspaceHint {
     /// The module uses HCP Terraform without naming one workspace there, so it has no default workspace.
     Required,
-    /// The module or its directory shows the use of workspaces. The text is a sentence that describes the evidence.
+    /// The module or its directory shows the use of workspaces. The text is a clause that describes the evidence.
     Module(String),
-    /// The path of a script or document that selects a workspace, possibly for another module.
+    /// The path of a script that selects a workspace, possibly for another module.
     Script(String),
+    /// The path of a document outside the module that describes that.
+    Document(String),
 }
 
 impl WorkspaceHint {
     /// Returns the strongest sign, if there is any. `backend` has the values of the backend's arguments.
-    pub(super) fn find(checkout: &Checkout, module: &RootModule, backend: &Assignments) -> Option<Self> {
+    pub(super) fn find(stack: &Stack, backend: &Assignments) -> Option<Self> {
+        let Stack { checkout, module, .. } = stack;
+        match stack.environment.evidence.get(&Choice::TerraformWorkspace) {
+            Some(evidence) if evidence.basis == Basis::Open => {
+                return Some(Self::Module(evidence.reason.clone()));
+            }
+            Some(_) => return None,
+            None => {}
+        }
         if backend::uses_hcp(module) {
             return (!backend.contains_key("workspaces.name")).then_some(Self::Required);
         }
@@ -41,36 +49,48 @@ impl WorkspaceHint {
             .into_iter()
             .find(|name| backend.contains_key(*name));
         let evidence = if let Some(name) = selected(checkout) {
-            format!("The checkout has selected the workspace {name:?}")
+            format!("the checkout has selected the workspace {name:?}")
         } else if module.reads_workspace {
-            "The module uses terraform.workspace".to_owned()
+            "the module uses terraform.workspace".to_owned()
         } else if let Some(argument) = argument {
-            format!("The backend sets {argument}")
+            format!("the backend sets {argument}")
         } else if checkout.directory.join("terraform.tfstate.d").is_dir() {
-            "The module has a terraform.tfstate.d directory".to_owned()
+            "the module has a terraform.tfstate.d directory".to_owned()
         } else if checkout.directory.join(data_dir()).join("environment").is_file() {
-            "The checkout has switched between workspaces".to_owned()
+            "the checkout has switched between workspaces".to_owned()
         } else {
-            let mut arguments = vec!["grep", "--no-color", "-lIzE", SELECTION, "--"];
-            arguments.extend(SCRIPTS.split(' '));
-            let files = checkout.at("").git(&arguments)?;
-            return files.split('\0').next().map(|file| Self::Script(file.to_owned()));
+            let selecting = || stack.scripts.iter().filter(|script| script.selects_workspace);
+            let script =
+                selecting().find(|script| !script.is_document || parent(&script.path) == checkout.path);
+            let document = || Some(Self::Document(selecting().next()?.path.clone()));
+            return script
+                .map(|script| Self::Script(script.path.clone()))
+                .or_else(document);
         };
         Some(Self::Module(evidence))
     }
 
     pub(super) fn note(&self) -> Note {
-        let advice = "Unless the state is in the default workspace, pass --terraform-workspace with a name from \
-                      `terraform workspace list`. It cannot be changed later.";
-        match self {
-            Self::Required => Note::need(
-                "--terraform-workspace",
+        let advice = "Pass --terraform-workspace with a name from \
+                      `terraform workspace list`, which may be `default`. It cannot be changed later.";
+        let (text, reason) = match self {
+            Self::Required => (
                 "The module does not name one workspace of HCP Terraform. Pass --terraform-workspace with a name from \
-                 `terraform workspace list`. It cannot be changed later.",
+                 `terraform workspace list`. It cannot be changed later."
+                    .to_owned(),
+                "the module names no workspace of HCP Terraform".to_owned(),
             ),
-            Self::Module(evidence) => Note::need("--terraform-workspace", format!("{evidence}. {advice}")),
-            Self::Script(file) => Note::info(format!("{file} mentions workspaces. {advice}")),
-        }
+            Self::Module(evidence) => (format!("There may be several workspaces: {evidence}. {advice}"), evidence.clone()),
+            Self::Script(file) => (format!("{file} selects a workspace. {advice}"), format!("{file} selects a workspace")),
+            Self::Document(file) => return Note::info(format!("{file} mentions workspaces. {advice}")),
+        };
+        Note::need("--terraform-workspace", text)
+            .opens(Choice::TerraformWorkspace, reason)
+            .answered_by(Answer::Selection(asked(
+                "--terraform-workspace",
+                "",
+                "WORKSPACES",
+            )))
     }
 }
 

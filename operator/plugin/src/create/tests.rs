@@ -12,7 +12,7 @@ const PROD: [(&str, &str); 2] = [
     ("envs/prod.tfvars", "size = 3"),
     (
         "envs/prod.s3.tfbackend",
-        "key = \"prod\"\nregion = \"eu-west-1\"\nsecret_key = \"CANARY\"",
+        "key = \"prod\"\nregion = \"eu-west-1\"\naccess_key = \"CANARY\"\nsecret_key = \"CANARY\"",
     ),
 ];
 
@@ -20,6 +20,10 @@ const PROD: [(&str, &str); 2] = [
 struct CommandLine {
     #[command(flatten)]
     args: super::Args,
+}
+
+pub(super) fn parse<'a>(words: impl Iterator<Item = &'a str>) -> super::Args {
+    CommandLine::try_parse_from(words).unwrap().args
 }
 
 /// A checkout with a root module in `stacks/network`, whose remote has a password.
@@ -49,7 +53,13 @@ impl Repository {
         let words = ["create", directory.to_str().unwrap()]
             .into_iter()
             .chain(options.split_whitespace());
-        CommandLine::try_parse_from(words).unwrap().args
+        parse(words)
+    }
+
+    #[cfg(unix)]
+    pub(super) fn link(&self, file: &str, target: &str) {
+        std::os::unix::fs::symlink(target, self.0.path().join(file)).unwrap();
+        self.push(&[]);
     }
 
     fn git(&self, line: &str) {
@@ -84,7 +94,7 @@ impl Repository {
 
     pub(super) fn create_in(&self, directory: &str, options: &str) -> (Json, String) {
         let result = match super::generate(&self.args(directory, options), Some("team"), &|_| ()) {
-            Ok((workspace, notes)) => (
+            Ok((workspace, _, notes)) => (
                 workspace,
                 Vec::from_iter(notes.into_iter().map(|note| note.text)).join("\n"),
             ),
@@ -485,7 +495,7 @@ fn any_sign_of_workspaces_names_the_option() {
         ("../../Makefile", "plan:\n\tterraform workspace select $(ENV)"),
         (
             "../../atlantis.yaml",
-            "projects:\n- dir: stacks/network\n  workspace: prod",
+            "projects:\n- {dir: stacks/network, workspace: blue}\n- {dir: stacks/network, workspace: green}",
         ),
     ] {
         let repository = Repository::new(&[call, sign]);
@@ -560,9 +570,7 @@ fn a_remote_backend_takes_its_workspace_from_a_file_or_a_setting() {
 #[cfg(unix)]
 fn a_link_to_an_untracked_variable_file_sets_nothing() {
     let repository = Repository::new(&[]);
-    let link = repository.0.path().join("stacks/network/terraform.tfvars");
-    std::os::unix::fs::symlink("../private.tfvars", link).unwrap();
-    repository.push(&[]);
+    repository.link("stacks/network/terraform.tfvars", "../private.tfvars");
     repository.spec("", "terraform.tfvars is a link to ../private.tfvars");
     repository.write("../private.tfvars", "size = \"CANARY\"");
     repository.spec("", "variables: size.");

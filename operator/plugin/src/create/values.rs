@@ -109,24 +109,25 @@ pub(super) fn set_argument(assigned: &mut Assignments, name: &str, value: &Value
     }
 }
 
-fn text_of(value: &Value) -> Option<String> {
+pub(super) fn text_of(value: &Value) -> Option<String> {
     if value.is_null() {
         return Some(String::new());
     }
     value.as_str().map(ToString::to_string)
 }
 
-/// Reports the first error without its detail and source line, which can contain a credential.
-pub(super) fn check(diags: &Diags, sources: &Sources) -> anyhow::Result<()> {
-    let Some(error) = diags.into_iter().find(|diag| diag.severity == Severity::Error) else {
-        return Ok(());
-    };
-
+/// Describes the first error without its detail and source line, which can contain a credential.
+pub(super) fn first_error(diags: &Diags, sources: &Sources) -> Option<String> {
+    let error = diags.into_iter().find(|diag| diag.severity == Severity::Error)?;
     let range = error.subject.and_then(|span| sources.resolve(span));
     let location = range.map(|range| format!("{}:{}: ", range.file, range.start.line));
-    bail!(
-        "{}{}. Correct the file, and run the command again.",
-        location.unwrap_or_default(),
-        error.summary
-    )
+    Some(format!("{}{}", location.unwrap_or_default(), error.summary))
+}
+
+/// Fails with [`first_error`].
+pub(super) fn check(diags: &Diags, sources: &Sources) -> anyhow::Result<()> {
+    match first_error(diags, sources) {
+        Some(error) => bail!("{error}. Correct the file, and run the command again."),
+        None => Ok(()),
+    }
 }

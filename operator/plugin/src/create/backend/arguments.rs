@@ -85,31 +85,42 @@ pub(super) const BACKENDS: &[Arguments] = &[
     },
 ];
 
-/// The arguments of the module's backend. Returns `None` if it has no backend, or one that the operator cannot read.
-pub(super) fn arguments(module: &RootModule) -> Option<&'static Arguments> {
-    of_type(module.backend.as_deref()?)
+/// The arguments of a type of backend. Returns `None` without a backend, or for one that the operator cannot read.
+pub(super) fn arguments(ty: Option<&str>) -> Option<&'static Arguments> {
+    BACKENDS.iter().find(|arguments| Some(arguments.backend) == ty)
 }
 
-fn of_type(ty: &str) -> Option<&'static Arguments> {
-    BACKENDS.iter().find(|arguments| arguments.backend == ty)
+/// Fails unless a setting is known not to be a credential in some type of backend.
+pub(in crate::create) fn check_setting(name: &str, value: &str, position: usize) -> anyhow::Result<()> {
+    let has_name = |arguments: &&Arguments| {
+        arguments.is_known(name) || credential_variable(arguments.backend, name).is_some()
+    };
+    match BACKENDS.iter().find(has_name) {
+        Some(arguments) => arguments.check_public(name, value, position),
+        None if matches!(value, "true" | "false") => Ok(()),
+        None => bail!(
+            "--backend-config number {position} is not a known public setting of any backend. Check its name. Pass \
+             credentials with --env-from, and other settings in a file."
+        ),
+    }
 }
 
 /// Whether a setting is known not to be a credential.
 pub(in crate::create) fn is_public(ty: &str, name: &str, value: &str) -> bool {
-    of_type(ty).is_some_and(|arguments| arguments.check_public(name, value, 0).is_ok())
+    arguments(Some(ty)).is_some_and(|arguments| arguments.check_public(name, value, 0).is_ok())
 }
 
 /// The environment variable that can replace an argument, if that is a credential.
 pub(in crate::create) fn credential_variable(ty: &str, name: &str) -> Option<&'static str> {
-    let mut credentials = of_type(ty)?.credentials.iter();
+    let mut credentials = arguments(Some(ty))?.credentials.iter();
     credentials
         .find(|(argument, _)| *argument == name)
         .map(|(_, variable)| *variable)
 }
 
-/// Whether all `names`, which a file assigns, are arguments of the module's backend.
-pub(in crate::create) fn accepts_all(module: &RootModule, names: &BTreeSet<String>) -> bool {
-    arguments(module).is_some_and(|arguments| {
+/// Whether all `names`, which a file assigns, are arguments of this type of backend.
+pub(in crate::create) fn accepts_all(ty: Option<&str>, names: &BTreeSet<String>) -> bool {
+    arguments(ty).is_some_and(|arguments| {
         names.iter().all(|name| {
             arguments.is_known(name)
                 || credential_variable(arguments.backend, name).is_some()
@@ -120,14 +131,14 @@ pub(in crate::create) fn accepts_all(module: &RootModule, names: &BTreeSet<Strin
     })
 }
 
-/// Whether the operator can read a state from the module's backend.
-pub(in crate::create) fn is_readable(module: &RootModule) -> bool {
-    arguments(module).is_some()
+/// Whether the operator can read a state from this type of backend.
+pub(in crate::create) fn is_readable(ty: Option<&str>) -> bool {
+    arguments(ty).is_some()
 }
 
 /// Whether the backend block locates a state without further settings.
 pub(in crate::create) fn is_complete(module: &RootModule) -> bool {
-    arguments(module).is_some_and(|arguments| {
+    arguments(module.backend.as_deref()).is_some_and(|arguments| {
         arguments.required.iter().all(|name| {
             module
                 .backend_arguments
@@ -137,16 +148,17 @@ pub(in crate::create) fn is_complete(module: &RootModule) -> bool {
     })
 }
 
-/// Whether a file sets an argument that locates a state in the module's backend.
-pub(in crate::create) fn selects_state(module: &RootModule, assigned: &BTreeSet<String>) -> bool {
-    arguments(module).is_some_and(|arguments| {
-        assigned.iter().any(|name| {
-            (name == "prefix" && arguments.backend == "gcs") || arguments.required.contains(&name.as_str())
-        })
-    })
+/// Whether a file sets an argument that locates a state in this type of backend.
+pub(in crate::create) fn selects_state(ty: Option<&str>, assigned: &BTreeSet<String>) -> bool {
+    arguments(ty).is_some_and(|arguments| assigned.iter().any(|name| arguments.locates(name)))
 }
 
 impl Arguments {
+    /// Whether an argument is part of the state's location.
+    pub(super) fn locates(&self, name: &str) -> bool {
+        (name == "prefix" && self.backend == "gcs") || self.required.contains(&name)
+    }
+
     fn is_known(&self, name: &str) -> bool {
         self.required.contains(&name) || is_listed(self.public, name)
     }

@@ -9,33 +9,71 @@ use super::{
     hcp,
     supplied::Supplied,
 };
-use crate::create::{credentials::embeds_credentials, module::RootModule, note::Note, values::Assignments};
+use crate::create::{
+    answer::{Answer, asked, variable},
+    credentials::embeds_credentials,
+    evidence::{Basis, Choice},
+    note::Note,
+    stack::Stack,
+    values::{Assignments, text},
+};
 
+/// The arguments that name a file on the machine that runs Terraform.
+const FILE_ARGUMENTS: [&str; 6] = [
+    "client_certificate_path",
+    "credentials",
+    "custom_ca_bundle",
+    "shared_config_files",
+    "shared_credentials_file",
+    "shared_credentials_files",
+];
 /// The operator rejects a `kubernetes` backend that selects a cluster with one of these.
 const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context", "config_context_cluster"];
 
 impl Supplied<'_> {
     /// One line for each thing that the operator still needs to read the state.
-    pub(in crate::create) fn missing(&self, module: &RootModule, values: &Assignments) -> Vec<Note> {
-        let Some(arguments) = arguments(module) else {
+    pub(in crate::create) fn missing(
+        &self,
+        stack: &Stack,
+        values: &Assignments,
+        earlier: &[Note],
+    ) -> Vec<Note> {
+        let module = &stack.module;
+        let Some(arguments) = arguments(module.backend.as_deref()) else {
             return Vec::new();
         };
 
         let mut notes = Vec::new();
-        let settings = self.missing_settings(arguments, values).join(", ");
-        if !settings.is_empty() {
+        let missing = self.missing_settings(arguments, values);
+        if !missing.is_empty() {
+            let settings = missing.join(", ");
             let text = format!(
                 "The {} backend lacks these settings: {settings}. Pass --backend-config, as for `terraform init`.",
                 arguments.backend
             );
-            notes.push(Note::need(format!("backend settings: {settings}"), text));
+            let mut note = Note::need(format!("backend settings: {settings}"), text)
+                .opens(Choice::Backend, "settings are missing");
+            // A file that the user has yet to choose may supply them.
+            if !earlier
+                .iter()
+                .flat_map(|note| &note.open)
+                .any(|(choice, _)| *choice == Choice::Backend)
+            {
+                note.answers.extend(missing.iter().map(|name| ask_for(name)));
+            }
+            notes.push(note);
         }
+        notes.extend(set_by_script(stack, arguments, &missing));
+        notes.extend(files_note(values));
 
         match arguments.backend {
             "s3" if values.contains_key("profile") => {
                 let text = "The backend names an AWS profile. Supply its file in spec.credentialFiles, or pass \
                     `--backend-config profile=`.";
-                notes.push(Note::need("credentials: AWS profile", text));
+                notes.push(
+                    Note::need("credentials: AWS profile", text)
+                        .answered_by(Answer::Harmless("--backend-config profile=".to_owned())),
+                );
             }
             "http" if !has_http_credentials(values, self) => {
                 let text = "The http backend has no credentials. If its server needs them, pass --env-from with a Secret \
@@ -73,6 +111,75 @@ impl Supplied<'_> {
         missing.extend(withheld.map(|(name, _)| name.as_str()));
         missing
     }
+}
+
+fn ask_for(name: &str) -> Answer {
+    Answer::Selection(asked(
+        "--backend-config",
+        &format!("{name}="),
+        &variable(&["backend", name]),
+    ))
+}
+
+/// A note if a script overrides a part of the state's location, so that the module's own value may select another state.
+fn set_by_script(stack: &Stack, arguments: &Arguments, missing: &[&str]) -> Option<Note> {
+    let environment = &stack.environment;
+    let is_declared = environment
+        .evidence
+        .get(&Choice::Backend)
+        .is_some_and(|evidence| evidence.basis == Basis::Declared);
+    if is_declared
+        && environment
+            .backend
+            .location_settings()
+            .chain(&environment.backend.files)
+            .next()
+            .is_some()
+    {
+        return None;
+    }
+
+    let is_open = |name: &&String| {
+        arguments.locates(name)
+            && !missing.contains(&name.as_str())
+            && !environment.backend.settings.contains_key(*name)
+    };
+    // A script that passes settings for some module says little about one whose own files are complete.
+    let scripts = stack
+        .scripts
+        .iter()
+        .filter(|script| !script.is_document && environment.backend.files.is_empty());
+    let (script, names) = scripts
+        .map(|script| {
+            (
+                script,
+                Vec::from_iter(script.backend_settings.iter().filter(is_open).map(String::as_str)),
+            )
+        })
+        .find(|(_, names)| !names.is_empty())?;
+
+    let settings = names.join(", ");
+    let text = format!(
+        "{} passes these backend settings, so the state may be elsewhere than the module says: {settings}. Pass the values \
+         that this stack uses with --backend-config.",
+        script.path
+    );
+    let mut note = Note::need(format!("backend settings that scripts set: {settings}"), text)
+        .opens(Choice::Backend, "a script passes settings");
+    note.answers.extend(names.into_iter().map(ask_for));
+    Some(note)
+}
+
+fn files_note(values: &Assignments) -> Option<Note> {
+    // `credentials` can also be the content of a file.
+    let names_file = |name: &&str| {
+        values.contains_key(*name) && !text(values, name).is_some_and(|value| value.starts_with('{'))
+    };
+    let names = Vec::from_iter(FILE_ARGUMENTS.into_iter().filter(names_file)).join(", ");
+    let text = format!(
+        "These arguments of the backend name files: {names}. Supply each file in spec.credentialFiles."
+    );
+    (!names.is_empty()).then(|| Note::need(format!("backend files: {names}"), text))
 }
 
 fn has_http_credentials(values: &Assignments, supplied: &Supplied) -> bool {

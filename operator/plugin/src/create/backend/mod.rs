@@ -3,10 +3,12 @@
 //! - `arguments`: the arguments of each type of backend, and which of them are credentials.
 //! - `supplied`: the settings that a backend can get from the rest of the Workspace, such as `spec.env`.
 //! - `missing`: the notes about what the operator still needs to read the state.
-//! - `hcp`: those notes for HCP Terraform.
+//! - `invalid`: the note about arguments that the operator would reject.
+//! - `hcp`: the notes for HCP Terraform.
 
 mod arguments;
 mod hcp;
+mod invalid;
 mod missing;
 mod supplied;
 
@@ -27,14 +29,15 @@ use crate::generated::compact;
 
 pub(super) use self::{
     arguments::{
-        MISSING, accepts_all, credential_variable, is_complete, is_public, is_readable, selects_state,
+        MISSING, accepts_all, check_setting, credential_variable, is_complete, is_public, is_readable,
+        selects_state,
     },
     hcp::uses_hcp,
     supplied::Supplied,
 };
 
 /// The partial configuration that completes the backend block.
-#[derive(Default)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub(super) struct Backend {
     /// The type of the backend. Set only for Terragrunt's `remote_state`, where the module need not have a backend block.
     pub(super) ty: Option<String>,
@@ -51,7 +54,7 @@ impl Backend {
         options: &[String],
     ) -> anyhow::Result<()> {
         for (index, option) in options.iter().enumerate() {
-            let Some(arguments) = arguments(module) else {
+            let Some(arguments) = arguments(module.backend.as_deref()) else {
                 bail!(
                     "--backend-config needs a committed backend block of the type s3, gcs, azurerm, http, \
                      kubernetes or remote, or a cloud block."
@@ -78,8 +81,7 @@ impl Backend {
 
     /// The values of the settings that select one state among others.
     pub(super) fn location_settings(&self) -> impl Iterator<Item = &String> {
-        let is_location =
-            |name: &str| name == "prefix" || BACKENDS.iter().any(|backend| backend.required.contains(&name));
+        let is_location = |name: &str| BACKENDS.iter().any(|backend| backend.locates(name));
         self.settings
             .iter()
             .filter(move |(name, _)| is_location(name))
@@ -88,7 +90,7 @@ impl Backend {
 
     /// Returns `spec.state`.
     pub(super) fn state(&self, module: &RootModule, notes: &mut Vec<Note>) -> Json {
-        if !is_readable(module) {
+        if !is_readable(module.backend.as_deref()) {
             notes.push(Note::need("a copy of the state", format!(
                 "The operator cannot read the {} backend, so the Workspace starts with an empty state. If \
                  the resources exist, copy their state with `ashlar state push` before you set spec.mode to \
@@ -130,6 +132,19 @@ impl Backend {
         values.retain(|_, value| value.as_deref() != Some(""));
         Ok(values)
     }
+}
+
+/// Whether the settings select a state, and supply every part of its location that the backend block lacks.
+pub(super) fn is_located_by(module: &RootModule, backend: &Backend) -> bool {
+    let is_set = |name: &&str| {
+        backend.settings.contains_key(*name)
+            || module
+                .backend_arguments
+                .get(*name)
+                .is_some_and(|value| value.as_deref() != Some(""))
+    };
+    backend.location_settings().next().is_some()
+        && arguments(module.backend.as_deref()).is_some_and(|arguments| arguments.required.iter().all(is_set))
 }
 
 /// Returns a key that identifies the selected state, or `None` if the arguments select no state yet.

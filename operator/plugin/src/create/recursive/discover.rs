@@ -2,11 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use ashlar_config::is_config;
 use ashlar_value::Dialect;
 
+use super::selection::Selection;
 use crate::{
     create::{
         checkout::{Checkout, ancestors, file_name, parent},
+        survey::{Survey, is_library},
         terragrunt,
         words::is_listed,
     },
@@ -14,8 +17,8 @@ use crate::{
 };
 
 /// Space-separated names of directories whose modules are not deployed.
-const EXAMPLES: &str = ".terraform .terragrunt-cache _examples examples fixtures node_modules samples test-fixtures \
-    test_fixtures testdata";
+const EXAMPLES: &str = ".terraform .terragrunt-cache __fixtures__ __mocks__ __snapshots__ __tests__ _examples examples \
+    fixtures node_modules samples test-data test-fixtures test_data test_fixtures testdata";
 /// Names of directories that usually hold examples, but can hold a real environment, such as `test`. Their modules are
 /// deployed only if they have a backend.
 const POSSIBLE_EXAMPLES: &str = "_example docs example fixture sample template templates test tests vendor";
@@ -32,46 +35,56 @@ pub(super) enum Role {
 struct Uses {
     /// The directories that a `module` block calls.
     called: BTreeSet<String>,
+    /// Those, and the directories whose call is commented out.
+    mentioned: BTreeSet<String>,
     /// The directories that contain the target of a symbolic link.
     linked: BTreeSet<String>,
 }
 
-/// Classifies each directory with a configuration at or below `top`. The whole repository is searched for calls and links to
+/// Classifies each directory with a configuration in the selection. The whole repository is searched for calls and links to
 /// those directories.
-pub(super) fn discover(top: &Checkout) -> Vec<(Checkout, Role)> {
+pub(super) fn discover(top: &Checkout, selection: &Selection, survey: &Survey) -> Vec<(Checkout, Role)> {
     let directories: Vec<_> = top.repository.modules.iter().map(|path| top.at(path)).collect();
     let mut uses = Uses::default();
     for directory in &directories {
         let outline = directory.outline(Dialect::OpenTofu);
         uses.called
             .extend(outline.calls.iter().filter_map(|call| directory.resolve(call)));
+        uses.mentioned.extend(
+            outline
+                .mentioned
+                .iter()
+                .filter_map(|call| directory.resolve(call)),
+        );
         let links = directory
             .own_files()
             .filter(|file| directory.directory.join(file).is_symlink());
+        let targets = links.filter_map(|link| Some(parent(&directory.resolve(link)?).to_owned()));
         uses.linked
-            .extend(links.filter_map(|link| Some(parent(&directory.resolve(link)?).to_owned())));
+            .extend(targets.filter(|target| *target != directory.path));
     }
 
     directories
         .into_iter()
-        .filter(|directory| ancestors(&directory.path).any(|path| path == top.path))
-        .map(|directory| {
-            let role = classify(&directory, &relative_path(&top.path, &directory.path), &uses);
-            (directory, role)
+        .filter_map(|directory| {
+            let path = relative_path(selection.top(&directory.path)?, &directory.path);
+            let role = classify(&directory, &path, &uses, survey);
+            Some((directory, role))
         })
         .collect()
 }
 
 /// Determines the role of one directory. `path` is relative to the directory that the user named, so that a search inside
 /// `examples` does not skip everything.
-fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
+fn classify(directory: &Checkout, path: &str, uses: &Uses, survey: &Survey) -> Role {
     let is_below = |names: &str| path.split('/').any(|name| is_listed(names, name));
     // A root module or unit can itself be called `templates` or `tests`, but the subdirectories of such a directory are
     // always skipped.
     let is_in_collection = parent(path)
         .split('/')
         .any(|name| is_listed("templates tests", name));
-    if is_in_collection || is_below(EXAMPLES) {
+    let is_declared = survey.projects(&directory.path).next().is_some();
+    if !is_declared && (is_in_collection || is_below(EXAMPLES)) {
         return Role::Skipped("example, template or test");
     }
     if terragrunt::is_unit(directory) {
@@ -80,7 +93,7 @@ fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
 
     let outline = directory.outline(Dialect::OpenTofu);
     let is_called = uses.called.contains(&directory.path);
-    let is_library = path.split('/').any(|name| name.ends_with("modules"));
+    let is_library = is_library(path);
     let has_root_files = || {
         let suffixes = [".tfvars", ".tfvars.json", ".tfstate", ".terraform.lock.hcl"];
         directory
@@ -89,14 +102,38 @@ fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
     };
     let is_linked = uses.linked.contains(&directory.path);
     let is_empty = outline.is_valid && !outline.has_content;
+    let is_override = |file: &str| {
+        file.split('.')
+            .next()
+            .is_some_and(|stem| stem == "override" || stem.ends_with("_override"))
+    };
+    let has_only_overrides = directory
+        .own_files()
+        .filter(|file| is_config(file, Dialect::OpenTofu))
+        .all(is_override);
+    let is_inside_root = ancestors(&directory.path)
+        .skip(1)
+        .any(|path| survey.roots.contains(path));
+    // The names in DIR itself do not count, but they show whether `test` is an environment.
+    let mut searched = ancestors(&directory.path).take(path.split_terminator('/').count());
 
-    if is_called && (is_library || !outline.has_backend) {
+    if is_called && (is_library || !outline.has_backend) && !(is_declared && outline.configures_providers) {
         Role::Skipped("child module")
-    } else if is_empty && (!outline.has_backend || is_linked) {
+    } else if has_only_overrides {
+        Role::Skipped("only override files")
+    } else if is_linked && outline.is_valid && !outline.manages {
+        Role::Skipped("files that other modules link to")
+    } else if is_empty && !outline.has_backend {
         Role::Skipped("no resources, modules or outputs")
-    } else if outline.has_backend {
+    } else if outline.has_backend || is_declared {
         Role::Root
-    } else if ancestors(path).any(is_possible_example) {
+    } else if is_linked && !has_root_files() {
+        Role::Skipped("files that other modules link to")
+    } else if uses.mentioned.contains(&directory.path)
+        || (is_inside_root && outline.requires_variables && !has_root_files())
+    {
+        Role::Skipped("unused child module")
+    } else if searched.any(is_possible_example) {
         Role::Skipped("example, template or test")
     } else if is_library {
         Role::Skipped("reusable module without a backend")

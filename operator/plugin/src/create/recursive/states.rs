@@ -9,7 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::draft::Draft;
 use crate::create::{
+    answer::{Answer, option},
     backend,
+    environment::ENVIRONMENT,
+    evidence::Choice,
     note::{Note, abridge},
     terraform_workspace::{WorkspaceHint, declared},
 };
@@ -27,12 +30,12 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
 
     for (index, draft) in drafts.iter_mut().enumerate() {
         let stack = &mut draft.stack;
-        let (Some(environment), Ok(values)) = (&draft.spelling, stack.backend_values()) else {
+        let (Some(environment), Ok(values)) = (&draft.environment, stack.backend_values()) else {
             continue;
         };
 
         let is_shared = sharing.contains(&index);
-        let name = match WorkspaceHint::find(&stack.checkout, &stack.module, &values) {
+        let name = match WorkspaceHint::find(stack, &values) {
             // HCP Terraform with `workspaces.prefix`: the name is the part after the prefix.
             Some(WorkspaceHint::Required) if values.contains_key("workspaces.prefix") => {
                 Some(environment.clone())
@@ -47,9 +50,9 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
             // Even a weak hint is enough if the draft would otherwise share its state.
             Some(_) if is_shared => Some(environment.clone()),
             // This draft has its own state, but others of its module share one. It gets a note instead of a guess.
-            Some(WorkspaceHint::Script(_)) if sharing_directories.contains(&draft.directory) => {
+            Some(WorkspaceHint::Document(_)) if sharing_directories.contains(&draft.directory) => {
                 let hint =
-                    WorkspaceHint::Module("Other environments of the module use workspaces".to_owned());
+                    WorkspaceHint::Module("other environments of the module use workspaces".to_owned());
                 draft.notes.push(hint.note());
                 None
             }
@@ -61,7 +64,8 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
                 format!("confirm --terraform-workspace {name}"),
                 "spec.terraformWorkspace was derived from the name of the variable file, and cannot be changed later. \
                  Compare it with `terraform workspace list`.",
-            ));
+            ).opens(Choice::TerraformWorkspace, "it was derived from the name of the environment")
+            .answered_by(Answer::Selection(option("--terraform-workspace", if name == *environment { ENVIRONMENT } else { &name }))));
             stack.environment.terraform_workspace = Some(name);
         }
     }
@@ -82,6 +86,10 @@ pub(super) fn note_shared(drafts: &mut [Draft]) {
                      --backend-config, or apply only one."
                 ),
             );
+            let mut note = note.opens(Choice::Backend, "another Workspace selects the same state");
+            if drafts[other_index].directory == drafts[index].directory {
+                note = note.answered_by(Answer::Separation(option("--terraform-workspace", ENVIRONMENT)));
+            }
             drafts[index].notes.insert(0, note);
         }
     }

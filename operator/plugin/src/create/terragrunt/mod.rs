@@ -50,7 +50,15 @@ use self::{
     unit::Unit,
     workdir::Workdir,
 };
-use super::{checkout::Checkout, environment::Environment, module::RootModule, note::Note, stack::Stack};
+use super::{
+    checkout::Checkout,
+    environment::Environment,
+    evidence::{Basis, Choice, Evidence},
+    module::RootModule,
+    note::Note,
+    stack::Stack,
+    survey::DialectChoice,
+};
 
 /// Whether the directory is a unit that Terragrunt runs. A `terragrunt.hcl` can also be a shared file that only exists
 /// for other units to include.
@@ -94,7 +102,7 @@ pub(super) fn is_unit(checkout: &Checkout) -> bool {
 pub(super) fn convert(
     checkout: &Checkout,
     git: &Json,
-    dialect: Option<Dialect>,
+    dialect: DialectChoice,
     notes: &mut Vec<Note>,
     secret: Option<&str>,
     has_workspace_option: bool,
@@ -138,12 +146,12 @@ pub(super) fn convert(
     let program = env::var("TG_TF_PATH")
         .or_else(|_| env::var("TERRAGRUNT_TFPATH"))
         .unwrap_or_default();
-    to_stack(&unit, dialect.or(dialect_of(&program)), secret, notes)
+    to_stack(&unit, with_program(dialect, &program), secret, notes)
 }
 
 fn to_stack(
     unit: &Unit,
-    dialect: Option<Dialect>,
+    dialect: DialectChoice,
     secret: Option<&str>,
     notes: &mut Vec<Note>,
 ) -> anyhow::Result<Stack> {
@@ -157,7 +165,10 @@ fn to_stack(
         inputs.set(&name, Json::Null, provenance, Precedence::AboveFiles);
     }
 
-    let dialect = dialect.or_else(|| dialect_of(unit.rendered["terraform_binary"].as_str()?));
+    let dialect = with_program(
+        dialect,
+        unit.rendered["terraform_binary"].as_str().unwrap_or_default(),
+    );
     let mut module = match &workdir.module {
         Some(checkout) => RootModule::read(checkout, &workdir.files, dialect, notes)?,
         None => RootModule::from_extra_files(&workdir.files, dialect)?,
@@ -191,11 +202,22 @@ fn to_stack(
     if !workdir.files.is_empty() {
         source["extraFiles"] = json!(workdir.files);
     }
+    let workspace = inputs
+        .terraform_workspace
+        .as_ref()
+        .map(|_| Choice::TerraformWorkspace);
+    let choices = [Some(Choice::Backend), Some(Choice::VariableFiles), workspace];
     Ok(Stack {
+        scripts: Vec::new(),
         checkout: workdir.module.unwrap_or_else(|| unit.checkout.clone()),
         module,
         source,
         environment: Environment {
+            evidence: choices
+                .into_iter()
+                .flatten()
+                .map(|choice| (choice, Evidence::declared("Terragrunt")))
+                .collect(),
             variable_files: inputs.variable_files,
             backend,
             terraform_workspace: inputs.terraform_workspace,
@@ -208,6 +230,14 @@ fn to_stack(
             .map(|name| json!({"name": name}))
             .collect(),
     })
+}
+
+/// The dialect of the program that Terragrunt is told to run, unless `choice` is declared already.
+fn with_program(choice: DialectChoice, program: &str) -> DialectChoice {
+    match dialect_of(program).filter(|_| choice.evidence.basis != Basis::Declared) {
+        Some(dialect) => DialectChoice::new(dialect, Evidence::declared("Terragrunt")),
+        None => choice,
+    }
 }
 
 fn dialect_of(program: &str) -> Option<Dialect> {

@@ -168,7 +168,14 @@ fn a_json_configuration_takes_precedence_and_is_not_traced() {
     );
 
     let unit = repository.unit.at("live/vpc");
-    let result = crate::create::terragrunt::convert(&unit, &json!({}), None, &mut Vec::new(), None, false);
+    let result = crate::create::terragrunt::convert(
+        &unit,
+        &json!({}),
+        Default::default(),
+        &mut Vec::new(),
+        None,
+        false,
+    );
     let error = result.err().unwrap().to_string();
     assert!(
         error.contains("cannot be traced in terragrunt.hcl.json"),

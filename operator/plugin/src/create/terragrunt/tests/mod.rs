@@ -79,7 +79,7 @@ impl Repository {
             ambient: ["TF_VAR_ambient".to_owned()].into(),
         };
         let mut notes = Vec::new();
-        let stack = super::to_stack(&unit, None, None, &mut notes).unwrap();
+        let stack = super::to_stack(&unit, Default::default(), None, &mut notes).unwrap();
         let manifest = json!({
             "apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": "app"},
             "spec": {"source": stack.source, "variables": stack.variables, "env": stack.env},

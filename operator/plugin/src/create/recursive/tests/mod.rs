@@ -1,9 +1,14 @@
 //! Tests of `create --recursive` on common layouts of repositories.
 
+mod branches;
+mod evidence;
+mod needs;
+mod options;
+
 use std::{cell::RefCell, collections::BTreeSet};
 
 use super::{generate, report::Report};
-use crate::create::tests::Repository;
+use crate::create::{Args, tests::Repository};
 
 const OUTPUT: &str = "output \"a\" { value = 1 }";
 const SIZE: &str = "variable \"size\" {}\nvariable \"zone\" { default = 1 }";
@@ -14,17 +19,34 @@ fn s3(arguments: &str, rest: &str) -> String {
     )
 }
 
+/// A module whose backend block has only a key.
+fn partial(key: &str, rest: &str) -> String {
+    format!("terraform {{\n backend \"s3\" {{ key = \"{key}\" }}\n}}\n{rest}")
+}
+
 fn search(repository: &Repository, directory: &str) -> Report {
-    let args = repository.args(directory, "--recursive --provider-config cloud");
-    let report = generate(&args, None, &|_| ()).unwrap();
+    report(&repository.args(directory, "--recursive --provider-config cloud"))
+}
+
+fn search_with(repository: &Repository, options: &str) -> Report {
+    report(&repository.args(".", &format!("--recursive {options}")))
+}
+
+fn report(args: &Args) -> Report {
+    let report = generate(args, None, &|_| ()).unwrap();
     assert!(!report.text().contains("CANARY"), "{}", report.text());
     report
 }
 
-/// Describes each Workspace by its name, files, Terraform workspace and needs.
 #[track_caller]
 fn check(files: &[(&str, &str)], expected: &[&str]) -> Report {
     let report = search(&Repository::with_files(files), ".");
+    assert_eq!(describe(&report), expected, "{}", report.text());
+    report
+}
+
+/// Describes each Workspace by its name, files, Terraform workspace and needs.
+fn describe(report: &Report) -> Vec<String> {
     let lines = report.rows.iter().map(|row| {
         let spec = &row.workspace["spec"];
         assert_eq!(spec["mode"], "PlanOnly");
@@ -38,8 +60,7 @@ fn check(files: &[(&str, &str)], expected: &[&str]) -> Report {
         parts.extend(row.notes.iter().filter_map(|note| note.summary.clone()));
         parts.join(" | ")
     });
-    assert_eq!(Vec::from_iter(lines), expected, "{}", report.text());
-    report
+    lines.collect()
 }
 
 #[test]

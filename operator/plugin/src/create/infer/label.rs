@@ -7,34 +7,24 @@
 //! applies to every environment whose label has all the words of the layer's label.
 //!
 //! For example, `prod/common.tfvars` is a layer with the label `prod`, so it applies to both `prod eu` and `prod us`.
-//! `catalog` finds the candidate files, and `pairing` groups them into environments by these labels.
 
 use std::collections::BTreeSet;
 
 use super::{
-    catalog::{Candidate, Relation},
+    Subject,
+    candidates::{Candidate, Relation},
+};
+use crate::create::{
     checkout::{file_name, parent},
     words::{is_listed, words},
 };
 
 /// Words that describe a file or directory, and not an environment.
 const GENERIC_WORDS: &str = "auto azurerm backend backends cfg conf config configs configuration env environment \
-    environments envs gcs hcl ini inputs json parameters params projects s3 settings stages state terraform tf tfbackend \
-    tfstate tfvars txt values var variables vars workspace workspaces";
+    environments envs gcs hcl ini inputs json parameters params projects s3 settings stages state terraform tf tfbackend tfbackends \
+    tfconfig tfstate tfvar tfvars txt values var variables vars workspace workspaces";
 /// Names of the files that several environments share.
 const SHARED_WORDS: &str = "all base common default defaults global globals shared";
-
-/// What the labelling and pairing of files need to know about the module.
-pub(super) struct Subject<'a> {
-    pub(super) path: &'a str,
-    pub(super) variables: &'a BTreeSet<String>,
-    /// The required variables that are not set by an automatically loaded file, such as `terraform.tfvars`.
-    pub(super) unset: &'a [String],
-    /// Whether the backend block lacks settings that locate the state.
-    pub(super) has_partial_backend: bool,
-    /// Whether the module uses `terraform.workspace`.
-    pub(super) reads_workspace: bool,
-}
 
 /// A candidate file with its label.
 pub(super) struct Labelled<'a> {
@@ -220,16 +210,12 @@ pub(super) fn label_file<'a>(module: &str, candidate: &'a Candidate) -> Labelled
 ///
 /// If two of the variable files set the same variable, they are alternatives, and the directory is left unchanged.
 fn merge_directories(module: &str, files: &mut [Labelled]) {
-    let is_generic = |file: &str| {
-        words(file_name(file))
-            .iter()
-            .all(|word| is_listed(GENERIC_WORDS, word))
-    };
     let backends: Vec<_> = files
         .iter()
-        .filter(|file| file.candidate.is_backend() && !file.label.is_empty())
+        .filter(|file| file.candidate.is_backend() && is_generic(file_name(&file.candidate.file)))
+        // A module's own `backend.hcl` does not show that every variable file beside it applies.
+        .filter(|file| !file.label.is_empty() || file.candidate.relation != Relation::Inside)
         .map(|file| file.candidate)
-        .filter(|file| file.relation != Relation::General && is_generic(&file.file))
         .collect();
 
     for backend in backends {
@@ -238,7 +224,7 @@ fn merge_directories(module: &str, files: &mut [Labelled]) {
             .iter()
             .map(|file| file.candidate)
             .filter(|file| is_member(file));
-        if !have_distinct_names(members) {
+        if !Candidate::are_disjoint(members) {
             continue;
         }
 
@@ -251,8 +237,13 @@ fn merge_directories(module: &str, files: &mut [Labelled]) {
     }
 }
 
-/// Whether no two of the files set the same variable or backend argument.
-pub(super) fn have_distinct_names<'a>(files: impl Iterator<Item = &'a Candidate>) -> bool {
-    let mut seen = BTreeSet::new();
-    files.flat_map(|file| &file.names).all(|name| seen.insert(name))
+/// Whether the name of a file or directory has only generic words.
+pub(in crate::create) fn is_generic(name: &str) -> bool {
+    words(name).iter().all(|word| is_listed(GENERIC_WORDS, word))
+}
+
+pub(in crate::create) fn is_shared_name(name: &str) -> bool {
+    words(name)
+        .last()
+        .is_some_and(|word| is_listed(SHARED_WORDS, word))
 }

@@ -1,0 +1,58 @@
+//! The checklist of a Workspace: what its module uses that the operator does not have.
+//!
+//! | Module | Subject |
+//! |---|---|
+//! | `usage` | What one module takes from the machine that runs it |
+//! | `machine` | Programs, files and profiles |
+//! | `providers` | Credentials |
+//! | `variables` | Values that no committed file sets |
+//!
+//! `backend` and `terraform_workspace` add the needs of the state.
+
+mod machine;
+mod providers;
+mod usage;
+mod variables;
+
+use std::collections::BTreeMap;
+
+use serde_json::Value as Json;
+
+pub(super) use self::usage::Usage;
+use super::{credentials::CredentialArgs, note::Note, stack::Stack, values::Assignments};
+
+/// A stack, with the values that its Workspace supplies.
+pub(super) struct Checklist<'a> {
+    pub(super) stack: &'a Stack,
+    pub(super) credentials: &'a CredentialArgs,
+    /// The entries of `spec.env`, by name.
+    pub(super) env: &'a BTreeMap<String, Json>,
+    /// The values of the variable files.
+    pub(super) assigned: Assignments,
+}
+
+impl Checklist<'_> {
+    pub(super) fn notes(&self) -> Vec<Note> {
+        [self.variables(), self.providers(), self.machine()].concat()
+    }
+
+    /// Whether `spec.env` or `spec.variables` sets the variable.
+    fn is_supplied(&self, name: &str) -> bool {
+        self.env.contains_key(&format!("TF_VAR_{name}"))
+            || self.stack.variables.iter().any(|set| set["name"] == name)
+    }
+
+    /// The value of a variable of the root module, if it is known to be a string or null.
+    fn value(&self, name: &str) -> Option<&str> {
+        let own = self.stack.variables.iter().find(|set| set["name"] == name);
+        match (
+            own,
+            self.assigned.get(name),
+            self.env.get(&format!("TF_VAR_{name}")),
+        ) {
+            (Some(entry), ..) | (None, None, Some(entry)) => entry["value"].as_str(),
+            (None, Some(value), _) => value.as_deref(),
+            (None, None, None) => self.stack.module.defaults.get(name)?.as_deref(),
+        }
+    }
+}
