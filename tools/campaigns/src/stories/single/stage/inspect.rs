@@ -239,7 +239,7 @@ pub(super) fn changes(plan: &Value) -> Vec<Change> {
 /// The calls that have finished, without two kinds of reads that would seem to begin a plan:
 ///
 /// - Directly before an update, an apply checks whether it renames the object to a name that is taken.
-/// - If a reused provider process reports an object as missing, a new process repeats the read.
+/// - A plan reads an object again if its last update has failed, or if a reused provider process reports it as missing.
 fn finished_calls(entries: &[Entry]) -> Vec<&Entry> {
     let precedes_update = |read: &Entry, later: &[Entry]| {
         let next = later
@@ -248,14 +248,9 @@ fn finished_calls(entries: &[Entry]) -> Vec<&Entry> {
         next.is_some_and(|next| next.op == "update")
     };
     let is_repeated = |read: &Entry, later: &[Entry]| {
-        let relevant = later
-            .iter()
-            .filter(|next| next.event == "finish" && (next.op == "configure" || next.id == read.id));
-        read.detail["object"].is_null()
-            && relevant
-                .map(|next| next.op.as_str())
-                .take(2)
-                .eq(["configure", "read"])
+        let mut finished = later.iter().filter(|next| next.event == "finish");
+        let next = finished.find(|next| next.op == "read_data" || next.id == read.id);
+        read.result == "ok" && next.is_some_and(|next| next.op == "read")
     };
 
     let mut finished = Vec::new();
@@ -369,7 +364,7 @@ fn pots(resources: &Value) -> impl Iterator<Item = &Value> {
 mod tests {
     use super::*;
 
-    /// `calls` are `OPERATION OBJECT`, and those in parentheses must be omitted. No read finds its object.
+    /// `calls` are `OPERATION OBJECT`, and those in parentheses must be omitted.
     #[track_caller]
     fn check(calls: &str) {
         let entry = |call: &str| {
@@ -380,6 +375,7 @@ mod tests {
                 op: op.to_owned(),
                 key: object.to_owned(),
                 id: object.to_owned(),
+                result: "ok".to_owned(),
                 ..Entry::default()
             }
         };
@@ -396,7 +392,8 @@ mod tests {
     }
 
     #[test]
-    fn a_read_that_a_new_process_repeats_counts_once() {
-        check("upgrade a, (read a), configure, read a, configure, upgrade a, read a, read a");
+    fn a_read_that_a_plan_repeats_counts_once() {
+        check("upgrade a, (read a), configure, read a, configure, upgrade a, read a, read_data, read a");
+        check("upgrade a, upgrade a, (read a), read b, read a, upgrade a, plan_update a");
     }
 }
