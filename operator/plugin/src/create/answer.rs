@@ -13,10 +13,22 @@ pub(super) enum Answer {
     Environments(Vec<String>),
     /// Does no harm to a Workspace that does not need it, so it splits no group.
     Harmless(String),
+    /// Sets a variable. That is harmless unless another Workspace declares the variable and does not ask for it.
+    Variable { name: String, option: String },
     /// Separates states. It is proposed only if there is no answer of the above kinds, which may do that too.
     Separation(String),
     /// Supplies credentials or secret values. It is proposed last, so that they do not reach Workspaces that need none.
     Secret(String),
+}
+
+impl Answer {
+    /// Whether a group's command can have this answer although only some of its members need it.
+    pub(super) fn is_shared(&self) -> bool {
+        matches!(
+            self,
+            Self::Environments(_) | Self::Harmless(_) | Self::Variable { .. }
+        )
+    }
 }
 
 pub(super) fn option(name: &str, value: &str) -> String {

@@ -6,8 +6,15 @@ use ashlar_value::Dialect;
 use serde_json::Value as Json;
 
 use super::{
-    answer::option, checkout::Checkout, credentials, environment, note::Note, source, stack::Stack,
-    survey::Survey, terragrunt,
+    answer::option,
+    checkout::Checkout,
+    credentials, environment,
+    evidence::{Choice, Evidence},
+    note::Note,
+    source,
+    stack::Stack,
+    survey::Survey,
+    terragrunt,
 };
 use crate::names;
 
@@ -50,9 +57,9 @@ impl Args {
         git: &Json,
         notes: &mut Vec<Note>,
     ) -> anyhow::Result<Stack> {
-        let secret = self.credentials.vars_from.last().map(String::as_str);
+        let secret = self.credentials.variable_secrets().next_back();
         let has_workspace = self.environment.terraform_workspace.is_some();
-        let stack = terragrunt::convert(
+        let mut stack = terragrunt::convert(
             unit,
             git,
             survey.dialect(unit, self.dialect),
@@ -60,10 +67,21 @@ impl Args {
             secret,
             has_workspace,
         )?;
-        Ok(Stack {
-            scripts: survey.scripts(&unit.path),
-            ..stack
-        })
+        stack.scripts = survey.scripts(&unit.path);
+
+        // Generators of `atlantis.yaml` also use the workspace as a mere label, to plan units concurrently.
+        if survey
+            .projects(&unit.path)
+            .any(|project| project.workspace != "default")
+        {
+            let evidence = Evidence::open("atlantis.yaml names a workspace for the unit");
+            stack
+                .environment
+                .evidence
+                .entry(Choice::TerraformWorkspace)
+                .or_insert(evidence);
+        }
+        Ok(stack)
     }
 
     /// The options that another command must repeat. They omit the directories and `--environment`.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
 use ashlar_port::is_credential_variable;
+use ashlar_syntax::is_identifier;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client};
 use serde_json::{Value as Json, json};
@@ -27,8 +28,10 @@ pub(super) struct CredentialArgs {
     #[arg(long, value_name = "NAME=VALUE")]
     env: Vec<String>,
     /// Secret whose keys are input variables. Repeat for several.
-    #[arg(long, value_name = "SECRET", value_parser = names::parse)]
-    pub(super) vars_from: Vec<String>,
+    ///
+    /// The command does not read the Secret. List its keys, so that they are not reported as missing.
+    #[arg(long, value_name = "SECRET[:KEY,...]", value_parser = parse_variables)]
+    vars_from: Vec<String>,
     /// Name of a ProviderConfig, or `ClusterProviderConfig/NAME`. Repeat for several.
     #[arg(long, value_name = "NAME")]
     pub(super) provider_config: Vec<String>,
@@ -125,6 +128,19 @@ impl CredentialArgs {
         compact([("configRefs", references.collect())])
     }
 
+    /// The names of the Secrets in `--vars-from`.
+    pub(super) fn variable_secrets(&self) -> impl DoubleEndedIterator<Item = &str> {
+        self.vars_from
+            .iter()
+            .filter_map(|option| option.split(':').next())
+    }
+
+    /// Whether `--vars-from` lists this key.
+    pub(super) fn lists_variable(&self, name: &str) -> bool {
+        let mut lists = self.vars_from.iter().filter_map(|option| option.split_once(':'));
+        lists.any(|(_, keys)| keys.split(',').any(|key| key == name))
+    }
+
     /// Returns `spec.state.encryption`.
     pub(super) fn encryption(&self) -> Json {
         match &self.state_encryption {
@@ -141,7 +157,7 @@ impl CredentialArgs {
     pub(super) fn expand(&self, placeholders: &Placeholders) -> anyhow::Result<Self> {
         let mut args = self.clone();
         for value in args.env.iter_mut().chain(&mut args.aws_role) {
-            *value = placeholders.expand(value)?;
+            *value = placeholders.expand_known(value)?;
         }
         Ok(args)
     }
@@ -166,6 +182,15 @@ impl CredentialArgs {
             .flat_map(|(name, values)| values.iter().map(move |value| option(name, value)));
         words.collect()
     }
+}
+
+fn parse_variables(text: &str) -> Result<String, &'static str> {
+    let (secret, keys) = text.split_once(':').unzip();
+    names::parse(secret.unwrap_or(text))?;
+    if keys.is_some_and(|keys| !keys.split(',').all(is_identifier)) {
+        return Err("expected SECRET or SECRET:KEY,KEY, where each key is the name of a variable");
+    }
+    Ok(text.to_owned())
 }
 
 fn parse_encryption(text: &str) -> Result<(String, String), &'static str> {

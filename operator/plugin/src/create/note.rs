@@ -47,6 +47,11 @@ impl Note {
         self
     }
 
+    /// Whether the note leaves this choice open.
+    pub(super) fn is_about(&self, choice: Choice) -> bool {
+        self.open.iter().any(|(open, _)| *open == choice)
+    }
+
     pub(super) fn answered_by(mut self, answer: Answer) -> Self {
         self.answers.push(answer);
         self

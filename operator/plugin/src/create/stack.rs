@@ -128,13 +128,12 @@ impl Stack {
             env: &env,
             assigned: assignments(&self.checkout, files)?,
         };
-        notes.extend(checklist.notes());
+        notes.extend(checklist.notes(notes));
         notes.extend(module.dialect_note());
         notes.extend(module.pin_note());
 
         let variables_from = credentials
-            .vars_from
-            .iter()
+            .variable_secrets()
             .map(|name| json!({"kind": "Secret", "name": name}));
         let spec = compact([
             ("mode", json!("PlanOnly")),
@@ -182,10 +181,7 @@ impl Stack {
             return Ok(Some(name.to_owned()));
         }
 
-        let is_noted = notes
-            .iter()
-            .flat_map(|note| &note.open)
-            .any(|(choice, _)| *choice == Choice::TerraformWorkspace);
+        let is_noted = notes.iter().any(|note| note.is_about(Choice::TerraformWorkspace));
         if chosen.is_none()
             && !is_noted
             && let Some(hint) = WorkspaceHint::find(self, backend)

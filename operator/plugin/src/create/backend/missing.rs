@@ -44,6 +44,7 @@ impl Supplied<'_> {
         };
 
         let mut notes = Vec::new();
+        let is_open = earlier.iter().any(|note| note.is_about(Choice::Backend));
         let missing = self.missing_settings(arguments, values);
         if !missing.is_empty() {
             let settings = missing.join(", ");
@@ -54,16 +55,15 @@ impl Supplied<'_> {
             let mut note = Note::need(format!("backend settings: {settings}"), text)
                 .opens(Choice::Backend, "settings are missing");
             // A file that the user has yet to choose may supply them.
-            if !earlier
-                .iter()
-                .flat_map(|note| &note.open)
-                .any(|(choice, _)| *choice == Choice::Backend)
-            {
+            if !is_open {
                 note.answers.extend(missing.iter().map(|name| ask_for(name)));
             }
             notes.push(note);
         }
-        notes.extend(set_by_script(stack, arguments, &missing));
+        let scripted = set_by_script(stack, arguments, &missing);
+        notes.extend(
+            scripted.or_else(|| supplied_by_script(stack).filter(|_| missing.is_empty() && !is_open)),
+        );
         notes.extend(files_note(values));
 
         match arguments.backend {
@@ -128,14 +128,7 @@ fn set_by_script(stack: &Stack, arguments: &Arguments, missing: &[&str]) -> Opti
         .evidence
         .get(&Choice::Backend)
         .is_some_and(|evidence| evidence.basis == Basis::Declared);
-    if is_declared
-        && environment
-            .backend
-            .location_settings()
-            .chain(&environment.backend.files)
-            .next()
-            .is_some()
-    {
+    if is_declared {
         return None;
     }
 
@@ -168,6 +161,31 @@ fn set_by_script(stack: &Stack, arguments: &Arguments, missing: &[&str]) -> Opti
         .opens(Choice::Backend, "a script passes settings");
     note.answers.extend(names.into_iter().map(ask_for));
     Some(note)
+}
+
+/// A note if a script passes a backend file or edits the module, although the Workspace uses only the backend block.
+fn supplied_by_script(stack: &Stack) -> Option<Note> {
+    let environment = &stack.environment;
+    let is_declared = environment
+        .evidence
+        .get(&Choice::Backend)
+        .is_some_and(|evidence| evidence.basis == Basis::Declared);
+    if is_declared || !environment.backend.files.is_empty() {
+        return None;
+    }
+
+    let script = stack
+        .scripts
+        .iter()
+        .find(|script| script.supplies_backend && !script.is_document)?;
+    let text = format!(
+        "{} passes a backend file or edits a module, so the state may be elsewhere than the backend block says. Pass the \
+         settings that this stack uses with --backend-config. If the block is right, pass --no-detect.",
+        script.path
+    );
+    let note = Note::need("the backend that a script supplies", text)
+        .opens(Choice::Backend, "a script supplies settings");
+    Some(note.answered_by(Answer::Selection(asked("--backend-config", "", "BACKEND_CONFIG"))))
 }
 
 fn files_note(values: &Assignments) -> Option<Note> {

@@ -81,10 +81,9 @@ impl Backend {
 
     /// The values of the settings that select one state among others.
     pub(super) fn location_settings(&self) -> impl Iterator<Item = &String> {
-        let is_location = |name: &str| BACKENDS.iter().any(|backend| backend.locates(name));
         self.settings
             .iter()
-            .filter(move |(name, _)| is_location(name))
+            .filter(|(name, _)| is_location(name))
             .map(|(_, value)| value)
     }
 
@@ -132,6 +131,11 @@ impl Backend {
         values.retain(|_, value| value.as_deref() != Some(""));
         Ok(values)
     }
+}
+
+/// Whether an argument is part of the state's location in some type of backend.
+pub(super) fn is_location(name: &str) -> bool {
+    BACKENDS.iter().any(|backend| backend.locates(name))
 }
 
 /// Whether the settings select a state, and supply every part of its location that the backend block lacks.

@@ -11,7 +11,7 @@ use super::{
 use crate::create::{
     checkout::file_name,
     evidence::Evidence,
-    infer::{FileKind, Pairing},
+    infer::{FileKind, Pairing, Relation},
     note::Note,
     words::words,
 };
@@ -24,20 +24,37 @@ impl Root<'_> {
         args: &EnvironmentArgs,
         uses_name: bool,
     ) -> anyhow::Result<Vec<anyhow::Result<Variant>>> {
-        let list = args
+        let mut variants = self.projects()?;
+        if variants.is_empty() {
+            variants.extend(self.inference.environments.iter().cloned().map(Variant::inferred));
+        }
+        let Some(list) = args
             .terraform_workspace
             .as_ref()
-            .filter(|list| list.contains(','));
-        let Some(list) = list else {
-            return self.in_workspace(args, uses_name);
+            .filter(|list| list.contains(','))
+        else {
+            return self.in_workspace(variants, args, uses_name);
         };
 
+        // If some of the workspaces are named after environments, each of the others is an environment too.
+        let names = BTreeSet::from_iter(list.split(',').map(str::trim));
+        let are_environments =
+            args.environment.is_empty() && names.iter().any(|name| of_workspace(&variants, name).is_some());
         let mut all = Vec::new();
-        for name in BTreeSet::from_iter(list.split(',').map(str::trim)) {
+        for name in names {
             let mut args = args.clone();
             args.terraform_workspace = Some(name.to_owned());
-            let variants = self.in_workspace(&args, uses_name)?.into_iter();
-            all.extend(variants.map(|variant| variant.map(|variant| self.with_workspace_in_label(variant))));
+            let own = if are_environments {
+                vec![
+                    of_workspace(&variants, name)
+                        .cloned()
+                        .unwrap_or_else(|| self.named(name)),
+                ]
+            } else {
+                variants.clone()
+            };
+            let own = self.in_workspace(own, &args, uses_name)?.into_iter();
+            all.extend(own.map(|variant| variant.map(|variant| self.with_workspace_in_label(variant))));
         }
         Ok(all)
     }
@@ -49,14 +66,12 @@ impl Root<'_> {
             .as_deref()
             .filter(|name| *name != "default");
         let mut added = words(workspace.unwrap_or_default());
-        added.retain(|word| !variant.label.contains(word));
+        let directory = words(file_name(&self.checkout.path));
+        added.retain(|word| !variant.label.contains(word) && !directory.contains(word));
         variant.label.extend(added);
 
         // The Workspace's name begins with that of the directory already.
-        if let Some(rest @ [_, ..]) = variant
-            .label
-            .strip_prefix(&words(file_name(&self.checkout.path))[..])
-        {
+        if let Some(rest @ [_, ..]) = variant.label.strip_prefix(&directory[..]) {
             variant.label = rest.to_vec();
         }
         variant
@@ -65,14 +80,10 @@ impl Root<'_> {
     /// Like [`Self::all`], with at most one name in `--terraform-workspace`.
     fn in_workspace(
         &self,
+        variants: Vec<Variant>,
         args: &EnvironmentArgs,
         uses_name: bool,
     ) -> anyhow::Result<Vec<anyhow::Result<Variant>>> {
-        let mut variants = self.projects()?;
-        if variants.is_empty() {
-            variants.extend(self.inference.environments.iter().cloned().map(Variant::inferred));
-        }
-
         let selected = match self.declared_names(args, uses_name, &variants)? {
             Some(names) => names.iter().map(|name| self.variant(&variants, name)).collect(),
             None => self.narrow(variants, args),
@@ -124,7 +135,11 @@ impl Root<'_> {
             Some(names) => names.contains(*name),
             None => {
                 variants.iter().any(|variant| has_name(variant, name))
-                    || self.named(name).pairing.seed.is_some()
+                    || self
+                        .named(name)
+                        .pairing
+                        .seed
+                        .is_some_and(|seed| is_unnamed || seed.relation != Relation::General)
                     || (uses_name && is_unnamed)
                     || has_own_files
             }
@@ -175,14 +190,13 @@ impl Root<'_> {
         let mut names: Vec<_> = owners.collect();
         names.dedup();
 
-        match (&names[..], workspace) {
+        let own = workspace
+            .as_ref()
+            .and_then(|name| of_workspace(&variants, name)?.name.clone());
+        let is_unnamed = variants.iter().all(|variant| variant.name.is_none());
+        match (&names[..], own.or(workspace.filter(|_| is_unnamed))) {
             ([name], _) => vec![self.variant(&variants, name)],
-            (_, Some(name))
-                if variants.iter().all(|variant| variant.name.is_none())
-                    || variants.iter().any(|variant| has_name(variant, &name)) =>
-            {
-                vec![self.variant(&variants, &name)]
-            }
+            (_, Some(name)) => vec![self.variant(&variants, &name)],
             _ => variants,
         }
     }
@@ -215,4 +229,17 @@ fn has_name(variant: &Variant, name: &str) -> bool {
         .as_deref()
         .is_some_and(|own| words(own) == words(name))
         || variant.pairing.is_named(name)
+}
+
+/// The environment that a Terraform workspace such as `prod` or `network-prod` is named after.
+fn of_workspace<'a>(variants: &'a [Variant], workspace: &str) -> Option<&'a Variant> {
+    let own = words(workspace);
+    let is_named = |variant: &&Variant| !variant.label.is_empty() && own.ends_with(&variant.label);
+    let exact = variants.iter().find(|variant| has_name(variant, workspace));
+    exact.or_else(|| {
+        variants
+            .iter()
+            .filter(is_named)
+            .max_by_key(|variant| variant.label.len())
+    })
 }

@@ -55,9 +55,11 @@ impl Environment {
             self.terraform_workspace.clone_from(&args.terraform_workspace);
         }
 
-        // A setting does not explain the files that it is added to.
-        let has_backend = args.backend_files().next().is_some()
-            || (!args.backend_config.is_empty() && self.backend.files.is_empty());
+        // A setting such as `profile=` does not explain where the state is.
+        let has_location =
+            !args.backend_config.is_empty() && self.backend.location_settings().next().is_some();
+        let has_backend =
+            args.backend_files().next().is_some() || (has_location && self.backend.files.is_empty());
         for (choice, is_declared) in [
             (Choice::VariableFiles, !args.var_file.is_empty()),
             (Choice::Backend, has_backend),

@@ -6,6 +6,7 @@
 use ashlar_value::Dialect;
 
 use super::{
+    Environment,
     options::{EnvironmentArgs, Placeholders},
     root::{Root, Variant, choice_of},
 };
@@ -14,6 +15,7 @@ use crate::{
         answer::{Answer, asked, option},
         backend,
         checkout::{ancestors, file_name, parent},
+        evidence::Basis,
         infer::{Candidate, FileKind, Relation, is_generic, is_shared_name},
         note::{Note, abridge},
         words::words,
@@ -23,22 +25,22 @@ use crate::{
 
 impl Root<'_> {
     pub(super) fn note_open(&self, variants: &mut [Variant], args: &EnvironmentArgs) {
-        let is_one_of_several = variants.len() > 1;
         for variant in variants {
             let has_location = backend::is_located_by(self.module, &variant.environment.backend);
+            let hidden: Vec<_> = self
+                .hidden_files(&variant.environment, &variant.pairing.files, args)
+                .cloned()
+                .collect();
             let choices = &mut variant.pairing.choices;
-            choices.retain(|file| {
-                !(file.kind == FileKind::Backend && has_location) && self.other_owner(file).is_none()
-            });
+            choices.extend(hidden);
+            choices.retain(|file| !(file.kind == FileKind::Backend && has_location));
 
             let is_settled = |seed: &Candidate| {
                 args.declares(seed.kind) || (seed.kind == FileKind::Backend && has_location)
             };
             let possible = self.inference.possible.iter().filter(|_| !variant.is_declared);
             let possible = possible.filter_map(|pairing| Some((pairing.name()?, pairing.seed.as_ref()?)));
-            let possible: Vec<_> = possible
-                .filter(|(_, seed)| !is_settled(seed) && self.other_owner(seed).is_none())
-                .collect();
+            let possible: Vec<_> = possible.filter(|(_, seed)| !is_settled(seed)).collect();
             if !possible.is_empty() {
                 variant.notes.push(possible_environments(&possible));
                 continue;
@@ -46,48 +48,58 @@ impl Root<'_> {
             let doubt = if variant.is_declared {
                 None
             } else {
-                self.doubt(variant, args, is_one_of_several)
+                self.doubt(variant, args)
             };
             variant.notes.extend(doubt);
             variant.notes.extend(self.choices(variant, args));
         }
     }
 
-    /// Another root module that a file outside this one is named after, and whose variables it sets.
-    pub(super) fn other_owner(&self, file: &Candidate) -> Option<&String> {
-        let own = words(file_name(&self.checkout.path));
+    /// The hidden files of an undeclared kind that are at least as near as the `selected` ones, or that name the module.
+    pub(super) fn hidden_files<'a>(
+        &'a self,
+        environment: &'a Environment,
+        selected: &'a [Candidate],
+        args: &'a EnvironmentArgs,
+    ) -> impl Iterator<Item = &'a Candidate> {
+        self.hidden.iter().filter(move |file| {
+            let evidence = environment.evidence.get(&choice_of(file.kind));
+            let is_nearer = |other: &Candidate| other.kind == file.kind && other.distance < file.distance;
+            let is_declared = args.declares(file.kind)
+                || evidence.is_some_and(|evidence| evidence.basis == Basis::Declared);
+            !is_declared && (file.relation == Relation::Named || !selected.iter().any(is_nearer))
+        })
+    }
+
+    /// Another root module whose path a file outside this one repeats more closely, and whose variables it sets.
+    fn other_owner(&self, file: &Candidate) -> Option<&String> {
         let path = format!("-{}-", words(&file.file).join("-"));
-        self.survey
+        let repeated = |name: &str| {
+            let words = words(name);
+            let is_repeated = !is_generic(name)
+                && !is_shared_name(name)
+                && path.contains(&format!("-{}-", words.join("-")));
+            if is_repeated { words.len() } else { 0 }
+        };
+        let closeness = |root: &str| root.split('/').map(repeated).sum::<usize>();
+
+        let mut others = self
+            .survey
             .roots
             .iter()
-            .filter(|_| file.relation != Relation::Inside)
-            .find(|other| {
-                let name = words(file_name(other));
-                let is_more_specific = file.relation == Relation::General || name.len() > own.len();
-                let is_own_ancestor = self
-                    .checkout
-                    .path
-                    .split('/')
-                    .any(|directory| words(directory) == name);
-                is_more_specific
-                    && !is_generic(file_name(other))
-                    && !is_shared_name(file_name(other))
-                    && !is_own_ancestor
-                    && path.contains(&format!("-{}-", name.join("-")))
-                    && (file.kind == FileKind::Backend
-                        || file
-                            .names
-                            .is_subset(&self.checkout.at(other).outline(Dialect::OpenTofu).variables))
-            })
+            .filter(|_| file.relation != Relation::Inside);
+        others.find(|other| {
+            repeated(file_name(other)) > 0
+                && closeness(other) > closeness(&self.checkout.path)
+                && (file.kind == FileKind::Backend
+                    || file
+                        .names
+                        .is_subset(&self.checkout.at(other).outline(Dialect::OpenTofu).variables))
+        })
     }
 
     /// A question if an inferred file may belong to another module, or if shared files are the only sign of the environment.
-    pub(super) fn doubt(
-        &self,
-        variant: &Variant,
-        args: &EnvironmentArgs,
-        is_one_of_several: bool,
-    ) -> Option<Note> {
+    pub(super) fn doubt(&self, variant: &Variant, args: &EnvironmentArgs) -> Option<Note> {
         let files = &variant.pairing.files;
         if let Some((file, other)) = files
             .iter()
@@ -116,7 +128,7 @@ impl Root<'_> {
         let is_neighbor =
             |other: &String| *other != self.checkout.path && ancestors(other).any(|path| path == ancestor);
         let has_own_file = files.iter().any(|file| file.relation != Relation::General);
-        if has_own_file || !is_one_of_several || !self.survey.roots.iter().any(is_neighbor) {
+        if has_own_file || !self.survey.roots.iter().any(is_neighbor) {
             return None;
         }
 
@@ -181,9 +193,11 @@ impl Root<'_> {
                 .iter()
                 .filter(|file| file.kind == kind)
                 .collect();
-            let (shared, own): (Vec<&Candidate>, Vec<_>) = choices
-                .iter()
-                .partition(|file| file.relation == Relation::General);
+            // The more general file comes first, and it usually has the shorter path.
+            let length = selected.last().map_or(0, |file| words(file).len());
+            let is_general =
+                |file: &&&Candidate| file.relation == Relation::General || words(&file.file).len() < length;
+            let (shared, own): (Vec<&Candidate>, Vec<_>) = choices.iter().partition(is_general);
 
             // Files that set the same name are alternatives, so the command cannot propose them together.
             if Candidate::are_disjoint(choices.iter().copied()) {

@@ -172,6 +172,17 @@ pub(in crate::create) struct Placeholders<'a> {
 impl Placeholders<'_> {
     /// Replaces each placeholder. Other text in braces, such as the object `{name="a"}`, is unchanged.
     pub(in crate::create) fn expand(&self, text: &str) -> anyhow::Result<String> {
+        self.expand_where(text, |_| true)
+    }
+
+    /// Like [`Self::expand`], for a value in which an unknown name in braces is ordinary text.
+    pub(in crate::create) fn expand_known(&self, text: &str) -> anyhow::Result<String> {
+        self.expand_where(text, |name| {
+            is_listed("directory environment parent path", name) || name.starts_with("path:")
+        })
+    }
+
+    fn expand_where(&self, text: &str, is_placeholder: fn(&str) -> bool) -> anyhow::Result<String> {
         let mut parts = text.split('{');
         let mut expanded = parts.next().unwrap_or_default().to_owned();
         for part in parts {
@@ -183,7 +194,7 @@ impl Placeholders<'_> {
             };
             match part
                 .split_once('}')
-                .filter(|(name, _)| is_name(name) && !expanded.ends_with('$'))
+                .filter(|(name, _)| is_name(name) && is_placeholder(name) && !expanded.ends_with(['$', '{']))
             {
                 Some((name, rest)) => expanded.extend([&self.value(name)?, rest]),
                 None => expanded.extend(["{", part]),

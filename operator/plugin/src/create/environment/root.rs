@@ -5,7 +5,7 @@ use crate::create::{
     backend::{self, Backend},
     checkout::Checkout,
     evidence::{Choice, Evidence},
-    infer::{FileKind, Inference, Pairing, Relation, Subject, infer},
+    infer::{Candidate, FileKind, Inference, Pairing, Relation, Subject, hidden, infer},
     module::RootModule,
     note::Note,
     survey::{Project, Survey},
@@ -18,6 +18,8 @@ pub(in crate::create) struct Root<'a> {
     pub(super) module: &'a RootModule,
     pub(super) survey: &'a Survey,
     pub(super) inference: Inference,
+    /// The files that would fit if another root did not hide them.
+    pub(super) hidden: Vec<Candidate>,
     unset: Vec<String>,
 }
 
@@ -116,6 +118,7 @@ impl<'a> Root<'a> {
         let unset = module.unset_variables(checkout, &[])?;
         Ok(Self {
             inference: infer(&survey.tree, &subject(checkout, module, &unset)),
+            hidden: hidden(&survey.tree, &subject(checkout, module, &unset)),
             checkout,
             module,
             survey,

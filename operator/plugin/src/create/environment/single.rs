@@ -154,9 +154,11 @@ impl Root<'_> {
         let [pairing] = &self.inference.environments[..] else {
             return;
         };
-        let is_in_doubt = self
-            .doubt(&Variant::inferred(pairing.clone()), args, false)
-            .is_some();
+        let is_in_doubt = self.doubt(&Variant::inferred(pairing.clone()), args).is_some()
+            || self
+                .hidden_files(environment, &pairing.files, args)
+                .next()
+                .is_some();
         if is_in_doubt || !pairing.label.is_empty() || !pairing.choices.is_empty() {
             return;
         }
@@ -186,7 +188,8 @@ impl Root<'_> {
         let mut outside: BTreeSet<_> = pairings
             .flat_map(|pairing| pairing.files.iter().chain(&pairing.choices))
             .collect();
-        outside.retain(|file| file.relation != Relation::Inside && self.other_owner(file).is_none());
+        outside.extend(&self.hidden);
+        outside.retain(|file| file.relation != Relation::Inside);
 
         for (kind, subject) in [
             (FileKind::Variables, "its variables"),

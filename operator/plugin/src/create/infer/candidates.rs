@@ -10,7 +10,7 @@ use super::{
 use crate::{
     create::{
         backend,
-        checkout::{file_name, parent},
+        checkout::{ancestors, file_name, parent},
         values::is_automatic,
         words::{is_listed, words},
     },
@@ -55,9 +55,11 @@ pub(in crate::create) struct Candidate {
     /// The variables or backend arguments that the file sets.
     pub(in crate::create) names: BTreeSet<String>,
     /// The number of steps from the module up to the ancestor that contains the file.
-    pub(super) distance: usize,
+    pub(in crate::create) distance: usize,
     /// Whether the file is probably for something else, so that it defines no environment.
     pub(super) is_doubtful: bool,
+    /// Whether the file is in a neighboring directory with a name of its own, which may be another account's.
+    pub(super) is_foreign: bool,
 }
 
 impl Candidate {
@@ -89,11 +91,19 @@ enum Naming {
     Namesake,
 }
 
-pub(super) fn find(tree: &Tree, subject: &Subject) -> Vec<Candidate> {
-    let reached: Vec<_> = tree.reach(subject.path).collect();
+/// Selects among the files that are hidden, or among those that are not.
+pub(super) fn find(tree: &Tree, subject: &Subject, is_hidden: bool) -> Vec<Candidate> {
+    let reached: Vec<_> = tree
+        .reach(subject.path)
+        .filter(|file| file.is_hidden == is_hidden)
+        .collect();
+    let directories: BTreeSet<_> = reached
+        .iter()
+        .flat_map(|file| ancestors(parent(file.path)))
+        .collect();
     let mut found: Vec<_> = reached
         .iter()
-        .filter(|file| !is_for_sibling(subject.path, file, &reached))
+        .filter(|file| !is_for_sibling(subject.path, file, &directories))
         .filter_map(|file| candidate(tree, subject, file))
         .collect();
 
@@ -150,13 +160,21 @@ fn candidate(tree: &Tree, subject: &Subject, reached: &Reached) -> Option<(Candi
         (FileKind::Variables, Relation::Inside | Relation::Named) => true,
         (FileKind::Variables, Relation::General) => !names.is_disjoint(subject.variables),
     };
+    let way = relative_path(reached.ancestor, parent(reached.path));
+    let first = way.split('/').next().unwrap_or_default();
+    // `shared/common.tfvars` is for all roots, but `shared/config/backend.hcl` can be for an account with that name.
+    let is_shared = is_shared_name(first) && !way.contains('/');
+    let is_foreign = relation == Relation::General && !is_generic(first) && !is_shared;
     let candidate = Candidate {
+        is_foreign,
         kind,
         file,
         relation,
         names: names.clone(),
         distance: reached.distance,
-        is_doubtful: naming == Naming::Namesake || (is_of_ancestor && relation == Relation::General),
+        is_doubtful: naming == Naming::Namesake
+            || (is_foreign && is_shared_name(first))
+            || (is_of_ancestor && relation == Relation::General),
     };
     is_relevant.then_some((candidate, naming))
 }
@@ -184,17 +202,13 @@ fn naming(module: &str, file: &Reached) -> Naming {
 
 /// Whether the way to a file passes by a directory that is named after the module or one of its parents. For the module
 /// `shop/network`, the directory `envs/shop` rules out `envs/blog/network.tfvars`.
-fn is_for_sibling(module: &str, file: &Reached, all: &[Reached]) -> bool {
+fn is_for_sibling(module: &str, file: &Reached, directories: &BTreeSet<&str>) -> bool {
     let own: Vec<_> = module.split('/').filter(|name| !is_generic(name)).collect();
     let mut directory = file.ancestor.to_owned();
     let path = relative_path(file.ancestor, parent(file.path));
 
     for (depth, name) in path.split_terminator('/').enumerate() {
-        let has_own = |own: &&str| {
-            let prefix = format!("{directory}/{own}/");
-            all.iter()
-                .any(|other| other.path.starts_with(prefix.trim_start_matches('/')))
-        };
+        let has_own = |own: &&str| directories.contains(&*format!("{directory}/{own}"));
         let is_neutral = is_generic(name) || is_shared_name(name);
         if file.distance > 0 && depth > 0 && !is_neutral && !own.contains(&name) && own.iter().any(has_own) {
             return true;
@@ -209,6 +223,7 @@ fn shadows(near: &Candidate, far: &Candidate) -> bool {
     near.kind == far.kind
         && near.distance < far.distance
         && !near.is_doubtful
+        && !near.is_foreign
         && !near.names.is_disjoint(&far.names)
         && (near.distance > 0 || far.relation == Relation::General)
 }

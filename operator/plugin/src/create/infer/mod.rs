@@ -48,13 +48,19 @@ pub(super) struct Inference {
 }
 
 pub(super) fn infer(tree: &Tree, subject: &Subject) -> Inference {
-    let candidates = candidates::find(tree, subject);
+    let candidates = candidates::find(tree, subject, false);
     let (environments, possible) = pairing::pair(subject, &candidates);
     Inference {
         candidates,
         environments,
         possible,
     }
+}
+
+/// The files that fit the module, but that inference does not reach because their directory also contains another root.
+/// Unlike [`infer`], this depends on other branches, so the files can only be choices.
+pub(super) fn hidden(tree: &Tree, subject: &Subject) -> Vec<Candidate> {
+    candidates::find(tree, subject, true)
 }
 
 impl Inference {

@@ -84,7 +84,8 @@ pub(super) fn pair(subject: &Subject, candidates: &[Candidate]) -> (Vec<Pairing>
         seed.candidate.relation == Relation::General
             && (seed.candidate.is_backend() || !subject.fits(seed.candidate))
     };
-    if seeds.len() > 1 && seeds.iter().all(is_weak) {
+    let has_foreign = seeds.iter().any(|seed| seed.candidate.is_foreign);
+    if has_foreign || (seeds.len() > 1 && seeds.iter().all(is_weak)) {
         let mut open = vec![files.assemble(Vec::new(), None)];
         files.add_choices(&mut seeded, &[]);
         files.add_choices(&mut open, &seeded);

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::label::is_generic;
 use crate::create::{
     checkout::{ancestors, file_name, parent},
     words::{is_listed, words},
@@ -34,6 +35,8 @@ pub(super) struct Reached<'a> {
     pub(super) ancestor: &'a str,
     /// The number of steps from the root up to that directory.
     pub(super) distance: usize,
+    /// Whether the way to the file passes through a directory such as `envs` that contains another root.
+    pub(super) is_hidden: bool,
 }
 
 impl Tree {
@@ -49,9 +52,10 @@ impl Tree {
     }
 
     /// The files in a root, in its ancestors and in their subdirectories. The way down from an ancestor never passes
-    /// through a module, or through a directory that contains another root.
+    /// through a module. If it passes through a directory that contains another root, the file is omitted or hidden.
     pub(super) fn reach<'a>(&'a self, root: &'a str) -> impl Iterator<Item = Reached<'a>> {
         self.files.iter().filter_map(move |(path, names)| {
+            let mut is_hidden = false;
             for directory in ancestors(parent(path)) {
                 if let Some(distance) = ancestors(root).position(|ancestor| ancestor == directory) {
                     return Some(Reached {
@@ -59,11 +63,14 @@ impl Tree {
                         names,
                         ancestor: directory,
                         distance,
+                        is_hidden,
                     });
                 }
-                if self.branches.contains(directory) || self.modules.contains(directory) {
+                let is_branch = self.branches.contains(directory);
+                if self.modules.contains(directory) || (is_branch && !is_generic(file_name(directory))) {
                     break;
                 }
+                is_hidden |= is_branch;
             }
             None
         })

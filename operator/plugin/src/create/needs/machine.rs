@@ -11,7 +11,6 @@ use crate::create::{
     words::is_listed,
 };
 
-const HOME_DIRECTORIES: [&str; 5] = ["~/", "~\\", "/home/", "/Users/", "$HOME"];
 /// The arguments that select an entry of a configuration file in a home directory.
 const PROFILES: &str = "config_file_profile config_profile profile";
 /// The environment variables with which a Workspace can supply AWS profiles.
@@ -83,19 +82,41 @@ impl Checklist<'_> {
     fn home_files(&self) -> Option<Note> {
         let is_in_home = |terms| {
             self.texts(terms)
-                .any(|text| text == "~" || HOME_DIRECTORIES.iter().any(|start| text.starts_with(start)))
+                .any(|text| text.starts_with('~') || text.starts_with("$HOME"))
         };
-        let arguments = self.arguments().filter(|(.., terms)| is_in_home(terms));
+        // In a template, a literal that starts with a slash usually follows `path.module`.
+        let is_absolute = |terms: &Terms| {
+            !terms.is_computed
+                && terms.variables.len() + terms.literals.len() == 1
+                && self.texts(terms).any(|text| text.starts_with('/'))
+        };
+        let names_file = |path: &str| {
+            !path.contains("auth")
+                && ["file", "files", "_path", "_paths"]
+                    .iter()
+                    .any(|end| path.ends_with(end))
+        };
+        let arguments = self
+            .arguments()
+            .filter(|(_, path, terms)| is_in_home(terms) || (names_file(path) && is_absolute(terms)));
         let mut users: BTreeSet<_> = arguments
             .map(|(provider, path, _)| format!("{provider}.{path}"))
             .collect();
-        if users.is_empty() && self.stack.module.usage.paths.iter().any(is_in_home) {
+        if users.is_empty()
+            && self
+                .stack
+                .module
+                .usage
+                .paths
+                .iter()
+                .any(|terms| is_in_home(terms) || is_absolute(terms))
+        {
             users.insert("a file function".to_owned());
         }
         let users = Vec::from_iter(users);
 
         let text = format!(
-            "The operator has no home directory, but these refer to one: {}. Supply each file in spec.credentialFiles or as \
+            "These refer to files in a home directory, or elsewhere on your machine: {}. Supply each file in spec.credentialFiles or as \
              a variable, and let the module take it from there.",
             users.join(", ")
         );

@@ -32,18 +32,23 @@ pub(super) struct Checklist<'a> {
 }
 
 impl Checklist<'_> {
-    pub(super) fn notes(&self) -> Vec<Note> {
-        [self.variables(), self.providers(), self.machine()].concat()
+    /// `earlier` has the other notes of the Workspace.
+    pub(super) fn notes(&self, earlier: &[Note]) -> Vec<Note> {
+        [self.variables(earlier), self.providers(), self.machine()].concat()
     }
 
-    /// Whether `spec.env` or `spec.variables` sets the variable.
+    /// Whether the Workspace itself sets the variable, with a value that takes effect. Files override the environment.
     fn is_supplied(&self, name: &str) -> bool {
-        self.env.contains_key(&format!("TF_VAR_{name}"))
+        (self.env.contains_key(&format!("TF_VAR_{name}")) && !self.assigned.contains_key(name))
+            || self.credentials.lists_variable(name)
             || self.stack.variables.iter().any(|set| set["name"] == name)
     }
 
     /// The value of a variable of the root module, if it is known to be a string or null.
     fn value(&self, name: &str) -> Option<&str> {
+        if self.credentials.lists_variable(name) {
+            return None;
+        }
         let own = self.stack.variables.iter().find(|set| set["name"] == name);
         match (
             own,

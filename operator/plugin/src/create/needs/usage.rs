@@ -36,7 +36,7 @@ pub(super) struct Configuration {
 pub(super) struct Terms {
     pub(super) literals: Vec<String>,
     pub(super) variables: Vec<String>,
-    /// Whether it refers to anything else, or is a constant other than a string or null.
+    /// Whether it refers to anything else, or is a constant other than a string, a list or null.
     pub(super) is_computed: bool,
 }
 
@@ -214,7 +214,8 @@ impl Terms {
             let references = traversals(expr);
             if references.is_empty() {
                 let (value, _) = evaluate_constant(expr);
-                terms.is_computed |= !value.is_null() && value.as_str().is_none();
+                terms.is_computed |=
+                    !value.is_null() && value.as_str().is_none() && value.as_items().is_none();
                 terms
                     .literals
                     .extend(value.as_str().filter(|_| expr.is_json()).map(ToString::to_string));

@@ -16,11 +16,20 @@ use crate::{
 };
 
 impl Checklist<'_> {
-    pub(super) fn variables(&self) -> Vec<Note> {
-        [self.required(), self.set_by_scripts(), self.files_of_scripts()]
-            .into_iter()
-            .flatten()
-            .collect()
+    pub(super) fn variables(&self, earlier: &[Note]) -> Vec<Note> {
+        [
+            self.required(),
+            self.set_by_scripts(),
+            self.files_of_scripts(earlier),
+            self.ignored_variables(),
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
+    }
+
+    fn has_secret(&self) -> bool {
+        self.credentials.variable_secrets().next().is_some()
     }
 
     fn scripts(&self) -> impl Iterator<Item = &Script> {
@@ -51,10 +60,10 @@ impl Checklist<'_> {
         let unset: Vec<_> = required
             .filter(|name| !self.assigned.contains_key(*name) && !self.is_supplied(name))
             .collect();
-        let advice = if self.credentials.vars_from.is_empty() {
+        let advice = if !self.has_secret() {
             "Pass --var-file, --vars-from or --env TF_VAR_NAME=VALUE."
         } else {
-            "The Secrets in --vars-from must have these keys."
+            "The Secrets in --vars-from must have these keys. List them there: SECRET:KEY,KEY."
         };
 
         let names = Vec::from_iter(unset.iter().map(|name| name.as_str())).join(", ");
@@ -79,7 +88,7 @@ impl Checklist<'_> {
 
         let text = format!(
             "A script sets these variables, so their defaults or files may not apply: {}. See {}. Pass their values with \
-             --vars-from or --env TF_VAR_NAME=VALUE.",
+             --vars-from SECRET:KEY,KEY, or with --env TF_VAR_NAME=VALUE unless a file sets them.",
             Vec::from_iter(names.iter().map(|name| name.as_str())).join(", "),
             abridge(&Vec::from_iter(scripts))
         );
@@ -98,12 +107,11 @@ impl Checklist<'_> {
                 && !self.assigned.contains_key(*name)
                 && self.setter(name).is_some()
             {
-                note = note.answered_by(Answer::Harmless(asked(
-                    "--env",
-                    &format!("{variable}="),
-                    &variable,
-                )));
-            } else if self.credentials.vars_from.is_empty() {
+                note = note.answered_by(Answer::Variable {
+                    name: (*name).clone(),
+                    option: asked("--env", &format!("{variable}="), &variable),
+                });
+            } else if !self.has_secret() {
                 note = note.answered_by(Answer::Secret(asked("--vars-from", "", "SECRET_FOR_VARIABLES")));
             }
         }
@@ -111,32 +119,48 @@ impl Checklist<'_> {
     }
 
     /// A note if a script supplies a variable file that the Workspace may lack.
-    fn files_of_scripts(&self) -> Option<Note> {
+    fn files_of_scripts(&self, earlier: &[Note]) -> Option<Note> {
         let (module, environment) = (&self.stack.module, &self.stack.environment);
-        let is_declared = environment
-            .evidence
-            .get(&Choice::VariableFiles)
-            .is_some_and(|evidence| evidence.basis == Basis::Declared);
-        let has_default_in_use = module
-            .defaults
-            .keys()
-            .any(|name| !self.assigned.contains_key(name) && !self.is_supplied(name));
-        if is_declared || !has_default_in_use || !self.credentials.vars_from.is_empty() {
+        let evidence = environment.evidence.get(&Choice::VariableFiles);
+        let is_declared = evidence.is_some_and(|evidence| evidence.basis == Basis::Declared);
+        if is_declared || self.has_secret() || earlier.iter().any(|note| note.is_about(Choice::VariableFiles))
+        {
             return None;
         }
 
-        let script = self
-            .scripts()
-            .find(|script| script.writes_variable_file || script.passes_untracked_file)?;
+        // Unlike an untracked file, a tracked one is missing only if inference has found none.
+        let has_files = !environment.variable_files.is_empty();
+        let uses_default = |name: &&String| !self.assigned.contains_key(*name) && !self.is_supplied(name);
+        let defaults: Vec<_> = module.defaults.keys().filter(uses_default).collect();
+        let script = self.scripts().find(|script| {
+            let is_set = |name: &&String| {
+                script.supplies_variable_file || (!has_files && script.variables_in_files.contains(*name))
+            };
+            defaults.iter().any(is_set)
+        })?;
+
         let text = format!(
-            "{} supplies a variable file that Git does not track, so the module's defaults may not apply. Pass its values with \
-             --vars-from, or declare the files with --var-file or --no-detect.",
+            "{} supplies a variable file that the Workspace lacks, so the module's defaults may not apply. Pass that file with \
+             --var-file or its values with --vars-from. If this module uses none, pass --no-detect.",
             script.path
         );
-        let note = Note::need("the variable file that a script supplies", text).opens(
-            Choice::VariableFiles,
-            "a script supplies a file that Git does not track",
+        let note = Note::need("the variable file that a script supplies", text)
+            .opens(Choice::VariableFiles, "a script supplies a file");
+        Some(note.answered_by(if script.supplies_variable_file {
+            Answer::Secret(asked("--vars-from", "", "SECRET_FOR_VARIABLES"))
+        } else {
+            Answer::Selection(asked("--var-file", "", "VAR_FILE"))
+        }))
+    }
+
+    /// A note if `--env` has a variable that only Terraform's own command line reads.
+    fn ignored_variables(&self) -> Option<Note> {
+        let is_ignored = |name: &&String| *name == "TF_WORKSPACE" || name.starts_with("TF_CLI_ARGS");
+        let names = Vec::from_iter(self.env.keys().filter(is_ignored).map(String::as_str)).join(", ");
+        let text = format!(
+            "These environment variables have no effect on a Workspace: {names}. Pass --terraform-workspace, --var-file or \
+             --backend-config instead."
         );
-        Some(note.answered_by(Answer::Secret(asked("--vars-from", "", "SECRET_FOR_VARIABLES"))))
+        (!names.is_empty()).then(|| Note::need(format!("options instead of {names}"), text))
     }
 }

@@ -153,3 +153,14 @@ fn is_possible_example(path: &str) -> bool {
     is_listed(POSSIBLE_EXAMPLES, file_name(path))
         && !is_listed("env environments envs live stages", file_name(parent(path)))
 }
+
+pub(super) fn is_example(path: &str) -> bool {
+    path.split('/')
+        .any(|name| is_listed(EXAMPLES, name) || is_listed("templates tests", name))
+}
+
+/// Whether the last name of `path` affects the roles of the directories below it.
+pub(super) fn is_special(path: &str) -> bool {
+    let name = file_name(path);
+    is_library(name) || is_example(name) || is_possible_example(path)
+}

@@ -73,9 +73,18 @@ impl Context<'_> {
             .iter()
             .flat_map(|row| &row.decisions)
             .any(|decision| decision.choice == Choice::Dialect && decision.evidence.basis == Basis::Open);
+        let asks = |row: &Row, variable: &str| {
+            self.answers(row)
+                .any(|answer| matches!(answer, Answer::Variable { name, .. } if name == variable))
+        };
+        let contested: BTreeSet<_> = rows
+            .iter()
+            .flat_map(|row| row.variables.iter().filter(|name| !asks(row, name)))
+            .collect();
+
         let mut by_directory = BTreeMap::<&str, BTreeMap<Key, Vec<usize>>>::new();
         for (index, row) in rows.iter().enumerate() {
-            let key = self.key(row, is_dialect_open);
+            let key = self.key(row, is_dialect_open, &contested);
             by_directory
                 .entry(&row.directory)
                 .or_default()
@@ -85,7 +94,18 @@ impl Context<'_> {
         }
 
         let mut members = BTreeMap::<Key, Vec<usize>>::new();
-        for parts in by_directory.into_values() {
+        let has_list = self
+            .args
+            .environment
+            .terraform_workspace
+            .as_ref()
+            .is_some_and(|list| list.contains(','));
+        for mut parts in by_directory.into_values() {
+            // No option selects some of the listed Terraform workspaces for one directory.
+            if has_list && let Some((key, mut indices)) = parts.pop_last() {
+                indices.extend(parts.into_values().flatten());
+                parts = [(key, indices)].into();
+            }
             let is_split = parts.len() > 1;
             for (mut key, indices) in parts {
                 if is_split {
@@ -113,7 +133,7 @@ impl Context<'_> {
         self.notes.iter().chain(&row.notes).flat_map(|note| &note.answers)
     }
 
-    fn key(&self, row: &Row, is_dialect_open: bool) -> Key {
+    fn key(&self, row: &Row, is_dialect_open: bool, contested: &BTreeSet<&String>) -> Key {
         let select = |is_wanted: fn(&Answer) -> bool| -> BTreeSet<_> {
             self.answers(row)
                 .filter(|answer| is_wanted(answer))
@@ -121,12 +141,15 @@ impl Context<'_> {
                 .collect()
         };
         let names_environments = !select(|answer| matches!(answer, Answer::Environments(_))).is_empty();
-        let is_harmless = !select(|answer| matches!(answer, Answer::Harmless(_))).is_empty();
+        let is_harmless = !select(Answer::is_shared).is_empty();
 
         let mut answers = select(|answer| matches!(answer, Answer::Files(_) | Answer::Selection(_)));
         if answers.is_empty() && !names_environments {
             answers = select(|answer| matches!(answer, Answer::Separation(_)));
         }
+        let is_contested =
+            |answer: &&Answer| matches!(answer, Answer::Variable { name, .. } if contested.contains(name));
+        answers.extend(self.answers(row).filter(is_contested).cloned());
         let has_shared_answers = answers.is_empty() && (names_environments || is_harmless);
         if answers.is_empty() && !has_shared_answers {
             answers = select(|answer| matches!(answer, Answer::Secret(_)));
@@ -178,7 +201,7 @@ impl Context<'_> {
 
         let shared = indices.iter().flat_map(|index| self.answers(&rows[*index]));
         let answers: BTreeSet<_> = shared
-            .filter(|answer| matches!(answer, Answer::Harmless(_) | Answer::Environments(_)))
+            .filter(|answer| answer.is_shared())
             .chain(&key.answers)
             .cloned()
             .collect();
@@ -189,7 +212,8 @@ impl Context<'_> {
                 Answer::Selection(text)
                 | Answer::Harmless(text)
                 | Answer::Separation(text)
-                | Answer::Secret(text) => {
+                | Answer::Secret(text)
+                | Answer::Variable { option: text, .. } => {
                     later.push(text.clone());
                 }
                 Answer::Environments(_) => {}

@@ -24,7 +24,7 @@ use ashlar_api::escape_line;
 use ashlar_value::Dialect;
 
 use self::{
-    discover::{Role, discover},
+    discover::{Role, discover, is_example, is_special},
     draft::{Draft, Drafter},
     report::{Report, Row},
     selection::Selection,
@@ -100,7 +100,6 @@ fn generate(args: &Args, namespace: Option<&str>, progress: &dyn Fn(&str)) -> an
     args.environment.check()?;
     args.environment
         .values()
-        .chain(args.credentials.values())
         .try_for_each(|value| Placeholders::check(value))?;
 
     let top = Checkout::open(&args.directories[0])?;
@@ -118,7 +117,11 @@ fn generate(args: &Args, namespace: Option<&str>, progress: &dyn Fn(&str)) -> an
         progress,
     );
     states::assume_workspaces(&mut drafts);
-    states::note_shared(&mut drafts);
+    let unselected = survey
+        .roots
+        .iter()
+        .filter(|path| selection.top(path).is_none() && !is_example(path));
+    states::note_shared(&mut drafts, unselected.map(|path| top.at(path)));
     for draft in drafts {
         let directory = draft.directory.clone();
         match finish(draft, args, namespace) {
@@ -128,10 +131,17 @@ fn generate(args: &Args, namespace: Option<&str>, progress: &dyn Fn(&str)) -> an
     }
 
     // With other options, a command could find a Workspace in these directories.
-    let skipped = report
-        .skipped
+    // The same holds if it passes a directory such as `modules`, whose name then no longer counts.
+    let special: BTreeSet<_> = report
+        .rows
         .iter()
-        .filter(|(_, reason)| [UNIT_MODULE, OTHER_ENVIRONMENTS].contains(reason));
+        .flat_map(|row| ancestors(&row.directory))
+        .filter(|path| is_special(path))
+        .collect();
+    let skipped = report.skipped.iter().filter(|(path, reason)| {
+        [UNIT_MODULE, OTHER_ENVIRONMENTS].contains(reason)
+            || ancestors(path).any(|path| special.contains(path))
+    });
     let failed = report.failures.iter().map(|(path, _)| &**path);
     let context = groups::Context {
         args,
@@ -215,6 +225,7 @@ fn finish(mut draft: Draft, args: &Args, namespace: Option<&str>) -> anyhow::Res
     Ok(Row {
         decisions: draft.stack.decisions(&draft.notes),
         dialect: draft.stack.module.dialect,
+        variables: draft.stack.module.variables,
         name: draft.name,
         directory: draft.directory,
         environment: draft.environment,

@@ -34,6 +34,7 @@ pub(super) struct Row {
     pub(super) directory: String,
     pub(super) environment: Option<String>,
     pub(super) dialect: Dialect,
+    pub(super) variables: BTreeSet<String>,
     pub(super) workspace: Json,
     pub(super) decisions: Vec<Decision>,
     pub(super) notes: Vec<Note>,

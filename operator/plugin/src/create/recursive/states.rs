@@ -9,11 +9,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::draft::Draft;
 use crate::create::{
-    answer::{Answer, option},
+    answer::{Answer, asked, option},
     backend,
+    checkout::Checkout,
     environment::ENVIRONMENT,
     evidence::Choice,
+    module::RootModule,
     note::{Note, abridge},
+    stack::Stack,
+    survey::DialectChoice,
     terraform_workspace::{WorkspaceHint, declared},
 };
 
@@ -22,7 +26,7 @@ use crate::create::{
 /// This is a guess, but it is safer than `default`. A wrong name selects no state, which the operator reports, whereas
 /// `default` can select the state of another environment.
 pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
-    let sharing: BTreeSet<_> = shared(drafts).into_iter().flatten().collect();
+    let sharing = sharing(drafts);
     let sharing_directories: BTreeSet<_> = sharing
         .iter()
         .map(|index| drafts[*index].directory.clone())
@@ -71,41 +75,78 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
     }
 }
 
-/// Adds a note to each draft that selects the same state as another.
-pub(super) fn note_shared(drafts: &mut [Draft]) {
-    for group in shared(drafts) {
-        let names: Vec<_> = group.iter().map(|index| &drafts[*index].name).collect();
-        let names = abridge(&names);
-        for &index in &group {
-            let other_index = if index == group[0] { group[1] } else { group[0] };
-            let other = &drafts[other_index].name;
-            let note = Note::need(
+/// Adds a note to each draft that selects the same state as another, or as one of the `unselected` root modules.
+pub(super) fn note_shared(drafts: &mut [Draft], unselected: impl Iterator<Item = Checkout>) {
+    let mut users = BTreeMap::<_, Vec<(Option<usize>, String)>>::new();
+    for (index, draft) in drafts.iter().enumerate() {
+        if let Some(location) = location(&draft.stack) {
+            users
+                .entry(location)
+                .or_default()
+                .push((Some(index), draft.name.clone()));
+        }
+    }
+    for root in unselected {
+        if let Some(group) = default_location(&root).and_then(|location| users.get_mut(&location)) {
+            group.push((None, format!("./{}", root.path)));
+        }
+    }
+
+    for group in users.values().filter(|group| group.len() > 1) {
+        let names = abridge(&Vec::from_iter(group.iter().map(|(_, name)| name)));
+        for index in group.iter().filter_map(|(index, _)| *index) {
+            let (other_index, other) = &group[usize::from(group[0].0 == Some(index))];
+            let mut note = Note::need(
                 format!("its own state (same state as {other})"),
                 format!(
-                    "These Workspaces select the same state: {names}. Give each its own with --terraform-workspace or \
-                     --backend-config, or apply only one."
+                    "These Workspaces select the same state: {names}. Give each its own with {ENVIRONMENT} in \
+                     --terraform-workspace or --backend-config, or apply only one."
                 ),
-            );
-            let mut note = note.opens(Choice::Backend, "another Workspace selects the same state");
-            if drafts[other_index].directory == drafts[index].directory {
-                note = note.answered_by(Answer::Separation(option("--terraform-workspace", ENVIRONMENT)));
+            )
+            .opens(Choice::Backend, "another Workspace selects the same state");
+
+            // If an option has selected the state, only the user can correct that option.
+            let environment = &drafts[index].stack.environment;
+            let is_undeclared = environment.terraform_workspace.is_none()
+                && environment.backend.location_settings().next().is_none();
+            if is_undeclared
+                && other_index.is_some_and(|other| drafts[other].directory == drafts[index].directory)
+            {
+                note = note.answered_by(Answer::Separation(asked(
+                    "--terraform-workspace",
+                    "",
+                    "WORKSPACES",
+                )));
             }
             drafts[index].notes.insert(0, note);
         }
     }
 }
 
-/// The groups of drafts that select the same state. Each group has two or more indices into `drafts`.
-fn shared(drafts: &[Draft]) -> Vec<Vec<usize>> {
+/// A stack with invalid backend settings has no location, and does not become a Workspace.
+fn location(stack: &Stack) -> Option<String> {
+    let workspace = stack.environment.terraform_workspace.as_deref();
+    backend::location(&stack.module, &stack.backend_values().ok()?, workspace)
+}
+
+/// The state that a module's backend block selects without any option.
+fn default_location(root: &Checkout) -> Option<String> {
+    let module = RootModule::read(root, &BTreeMap::new(), DialectChoice::default(), &mut Vec::new()).ok()?;
+    backend::location(&module, &module.backend_arguments, None)
+        .filter(|_| backend::is_complete(&module) && !module.reads_workspace)
+}
+
+/// The indices of the drafts that select the same state as another.
+fn sharing(drafts: &[Draft]) -> BTreeSet<usize> {
     let mut groups = BTreeMap::<_, Vec<usize>>::new();
-    for (index, Draft { stack, .. }) in drafts.iter().enumerate() {
-        let workspace = stack.environment.terraform_workspace.as_deref();
-        // A draft with invalid backend settings does not become a Workspace.
-        if let Ok(values) = stack.backend_values()
-            && let Some(location) = backend::location(&stack.module, &values, workspace)
-        {
+    for (index, draft) in drafts.iter().enumerate() {
+        if let Some(location) = location(&draft.stack) {
             groups.entry(location).or_default().push(index);
         }
     }
-    groups.into_values().filter(|group| group.len() > 1).collect()
+    groups
+        .into_values()
+        .filter(|group| group.len() > 1)
+        .flatten()
+        .collect()
 }

@@ -2,12 +2,15 @@
 //!
 //! Behavior reference: Atlantis, `server/core/runtime/plan_step_runner.go` and its documentation of custom workflows.
 
-use std::collections::BTreeMap;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
 
 use ashlar_value::Dialect;
 use serde_json::Value as Json;
 
-use super::script;
+use super::script::{self, Script};
 use crate::{
     create::{checkout::Checkout, evidence::Evidence, glob, note::Note},
     generated::relative_path,
@@ -27,6 +30,8 @@ pub(in crate::create) struct Project {
     /// The values of `-backend-config`.
     pub(in crate::create) backend: Option<Vec<String>>,
     pub(super) dialect: Option<Dialect>,
+    /// The commands, arguments and environment variables of its plan.
+    pub(super) script: Rc<Script>,
 }
 
 impl Project {
@@ -67,6 +72,11 @@ pub(super) fn read(top: &Checkout, notes: &mut Vec<Note>) -> Vec<Project> {
             .modules
             .iter()
             .filter(|path| pattern.is_match(path));
+        if roots.clone().next().is_none() {
+            notes.push(Note::info(format!(
+                "{FILE} has a project in {directory}, where Git tracks no module."
+            )));
+        }
         projects.extend(roots.map(|path| convert(&top.at(path), project, workflow)));
     }
     projects
@@ -78,6 +88,8 @@ struct Steps {
     /// The custom commands, and the arguments of the built-in steps.
     commands: Vec<String>,
     environment: BTreeMap<String, String>,
+    /// Whether a command computes environment variables that can add arguments.
+    computes_arguments: bool,
     has_built_in_init: bool,
     has_built_in_plan: bool,
 }
@@ -110,8 +122,13 @@ impl Steps {
                     .or(step["run"]["command"].as_str())
                     .map(str::to_owned),
             );
-            if let (Some(name), Some(value)) = (step["env"]["name"].as_str(), step["env"]["value"].as_str()) {
-                steps.environment.insert(name.to_owned(), value.to_owned());
+            steps.computes_arguments |= is("multienv");
+            if let Some(name) = step["env"]["name"].as_str() {
+                let value = step["env"]["value"].as_str();
+                steps.computes_arguments |= value.is_none() && name.starts_with("TF_CLI_ARGS");
+                steps
+                    .environment
+                    .insert(name.to_owned(), value.unwrap_or("$UNKNOWN").to_owned());
             }
         }
         steps
@@ -119,17 +136,17 @@ impl Steps {
 
     /// All commands and arguments, with the values of the variables that are known.
     fn text(&self) -> String {
-        let arguments = self
+        let variables = self
             .environment
             .iter()
-            .filter(|(name, _)| name.starts_with("TF_CLI_ARGS"));
-        let mut text = Vec::from_iter(
-            arguments
-                .map(|(_, value)| value)
-                .chain(&self.commands)
-                .map(String::as_str),
-        )
-        .join("\n");
+            .filter(|(name, _)| name.starts_with("TF_"));
+        let variables = variables.map(|(name, value)| format!("{name}= {value}"));
+        let commands = self
+            .commands
+            .iter()
+            .flat_map(|command| command.lines())
+            .filter(|line| !script::is_comment(line.trim()));
+        let mut text = Vec::from_iter(variables.chain(commands.map(str::to_owned))).join("\n");
         // In reverse order, `$NAME_LONG` is replaced before `$NAME`.
         for (name, value) in self.environment.iter().rev() {
             text = text
@@ -176,16 +193,27 @@ fn convert(root: &Checkout, project: &Json, workflow: &Json) -> Project {
         let is_known =
             |value: &String| !value.contains(['$', '`']) && (value.contains('=') || root.tracks(value));
         let is_complete = !values.is_empty() || (is_built_in && !workflow.is_null());
-        (is_complete && values.iter().all(is_known)).then_some(values)
+        (is_complete && !steps.computes_arguments && values.iter().all(is_known)).then_some(values)
     };
+    let script = Script::parse(FILE, &text, &BTreeSet::new());
+    let selections = ["workspace select", "workspace new", "TF_WORKSPACE"];
+    let selects = |line: &str| selections.iter().any(|words| line.contains(words));
+    let names_workspace = |line: &str| {
+        line.split([' ', '=', '"', '\'', ';'])
+            .any(|word| word == workspace)
+    };
+    let selects_workspace = if script.selects_workspace {
+        text.lines().filter(|line| selects(line)).all(names_workspace)
+    } else {
+        steps.has_built_in_plan
+    };
+
     Project {
+        script: Rc::new(script),
         directory: root.path.clone(),
         name: name.map(str::to_owned),
         workspace: workspace.to_owned(),
-        selects_workspace: steps.has_built_in_plan
-            || text
-                .lines()
-                .any(|line| line.contains("workspace select") && line.contains(workspace)),
+        selects_workspace,
         variable_files: declared(variable_files, steps.has_built_in_plan),
         backend: declared(values(true), steps.has_built_in_init),
         dialect: project["terraform_distribution"]

@@ -61,12 +61,12 @@ pub(super) fn infer(
     all: &[Rc<Script>],
     locks: &[(String, Dialect)],
 ) -> DialectChoice {
-    let uses_opentofu = |script: &Script| script.programs.contains(&Dialect::OpenTofu);
+    let mentions_opentofu = |script: &Script| script.mentions_opentofu;
     let has_opentofu_locks = locks.iter().any(|(_, dialect)| *dialect == Dialect::OpenTofu);
     let Some(elsewhere) = all
         .iter()
-        .find(|script| uses_opentofu(script))
-        .map(|script| format!("{} uses OpenTofu", script.path))
+        .find(|script| mentions_opentofu(script))
+        .map(|script| format!("{} mentions OpenTofu", script.path))
         .or_else(|| has_opentofu_locks.then(|| "OpenTofu wrote other lock files".to_owned()))
     else {
         return DialectChoice::default();
@@ -108,10 +108,13 @@ pub(super) fn infer(
             Dialect::Terraform,
             format!("{script} uses Terraform, but OpenTofu wrote other lock files"),
         ),
-        (None, Some(script)) => match signs.clone().find(|(_, script)| uses_opentofu(script)) {
+        (None, Some(script)) => match near
+            .iter()
+            .find(|(_, script)| mentions_opentofu(script) && !script.is_document)
+        {
             Some((_, farther)) => open(
                 Dialect::Terraform,
-                format!("{script} uses Terraform, but {} uses OpenTofu", farther.path),
+                format!("{script} uses Terraform, but {} mentions OpenTofu", farther.path),
             ),
             None => inferred(Dialect::Terraform, format!("{script} uses Terraform")),
         },
@@ -127,8 +130,17 @@ pub(super) fn infer(
                 "OpenTofu wrote all lock files of the repository".to_owned(),
             )
         }
+        // A mere mention is too little to propose OpenTofu.
         (None, None) => open(
-            Dialect::OpenTofu,
+            if has_opentofu_locks
+                || all
+                    .iter()
+                    .any(|script| script.programs.contains(&Dialect::OpenTofu))
+            {
+                Dialect::OpenTofu
+            } else {
+                Dialect::Terraform
+            },
             format!("the module shows no dialect, but {elsewhere}"),
         ),
     }

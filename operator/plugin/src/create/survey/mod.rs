@@ -13,6 +13,7 @@ mod script;
 use std::{collections::BTreeSet, rc::Rc};
 
 use ashlar_value::Dialect;
+use regex::Regex;
 
 pub(super) use self::{
     atlantis::Project,
@@ -20,6 +21,7 @@ pub(super) use self::{
     script::{Passing, Script},
 };
 use super::{
+    backend,
     checkout::{Checkout, ancestors, file_name, parent},
     evidence::Evidence,
     glob,
@@ -28,6 +30,7 @@ use super::{
     values::{assignments, backend_assignments},
     words::{is_listed, words},
 };
+use crate::generated::relative_path;
 
 /// Larger files are data, and not scripts or settings.
 const MAX_FILE_SIZE: u64 = 512 * 1024;
@@ -46,17 +49,21 @@ pub(super) struct Survey {
 impl Survey {
     pub(super) fn read(checkout: &Checkout, notes: &mut Vec<Note>) -> Self {
         let top = checkout.at("");
+        let projects = atlantis::read(&top, notes);
         let is_root = |path: &&String| {
             let outline = top.at(path).outline(Dialect::OpenTofu);
-            outline.has_backend || (outline.manages && outline.configures_providers && !is_library(path))
+            outline.has_backend
+                || (outline.manages && outline.configures_providers && !is_library(path))
+                || projects.iter().any(|project| project.directory == **path)
         };
         let roots = top.repository.modules.iter().filter(is_root).cloned().collect();
+        let tree = read_tree(&top, &roots);
 
         Self {
-            tree: read_tree(&top),
-            projects: atlantis::read(&top, notes),
-            scripts: read_scripts(&top, &roots),
+            scripts: read_scripts(&top, &tree, &roots),
             locks: dialect::read_locks(&top),
+            tree,
+            projects,
             roots,
         }
     }
@@ -107,11 +114,16 @@ impl Survey {
             None
         };
 
-        let mut near: Vec<_> = self
+        // Each project has the part of `atlantis.yaml` that concerns it.
+        let scripts = self
             .scripts
             .iter()
+            .filter(|script| self.projects.is_empty() || script.path != atlantis::FILE);
+        let mut near: Vec<_> = scripts
             .filter_map(|script| Some((distance(script)?, script)))
             .collect();
+        let projects = self.projects.iter().filter(|project| project.directory == root);
+        near.extend(projects.map(|project| (0, &project.script)));
         near.sort_by_key(|(distance, _)| *distance);
         near
     }
@@ -128,11 +140,11 @@ fn is_small(top: &Checkout, file: &str) -> bool {
         .is_ok_and(|metadata| metadata.len() <= MAX_FILE_SIZE)
 }
 
-fn read_tree(top: &Checkout) -> Tree {
+fn read_tree(top: &Checkout, roots: &BTreeSet<String>) -> Tree {
     let mut tree = Tree::default();
     for path in &top.repository.modules {
         let outline = top.at(path).outline(Dialect::OpenTofu);
-        if outline.has_backend || (!outline.only_declares && !is_library(path)) {
+        if roots.contains(path) || (!outline.only_declares && !is_library(path)) {
             tree.add_directory(path, Directory::Root);
         } else if !outline.only_declares {
             tree.add_directory(path, Directory::Other);
@@ -153,7 +165,7 @@ fn read_tree(top: &Checkout) -> Tree {
     tree
 }
 
-fn read_scripts(top: &Checkout, roots: &BTreeSet<String>) -> Vec<Rc<Script>> {
+fn read_scripts(top: &Checkout, tree: &Tree, roots: &BTreeSet<String>) -> Vec<Rc<Script>> {
     let found = top
         .git(&["grep", "--no-color", "-lIizE", SCRIPT_WORDS])
         .unwrap_or_default();
@@ -173,19 +185,45 @@ fn read_scripts(top: &Checkout, roots: &BTreeSet<String>) -> Vec<Rc<Script>> {
         .filter(|file| script::is_script(file) && !is_example(file) && is_small(top, file))
         .filter_map(|file| {
             let mut script = Script::parse(file, &top.read_lossy(file).ok()?, roots);
-            script.passes_untracked_file = script
-                .variable_files
-                .iter()
-                .any(|pattern| is_untracked(top, pattern));
+            add_passed_files(&mut script, top, tree);
             Some(Rc::new(script))
         })
         .collect()
 }
 
-/// Whether a pattern names a kind of file that Git tracks nowhere.
+/// Looks up the files that a script passes with `-var-file` and `-backend-config`.
+fn add_passed_files(script: &mut Script, top: &Checkout, tree: &Tree) {
+    for pattern in &script.variable_files {
+        script.supplies_variable_file |= is_untracked(top, pattern);
+        script.variables_in_files.extend(shared_names(tree, pattern));
+    }
+    for pattern in &script.backend_files {
+        let locates_state = shared_names(tree, pattern)
+            .iter()
+            .any(|name| backend::is_location(name));
+        script.supplies_backend |= locates_state || is_untracked(top, pattern);
+    }
+}
+
+/// Whether a script computes the whole name of a file, or Git tracks no file with such a name.
 fn is_untracked(top: &Checkout, pattern: &str) -> bool {
     let name = file_name(pattern);
-    let expression = glob::compile(name.split('*'), ".*");
-    name.contains('.')
-        && expression.is_some_and(|expression| !top.files().any(|file| expression.is_match(file_name(file))))
+    let is_tracked = |name: Regex| top.files().any(|file| name.is_match(file_name(file)));
+    !name.contains('.') || !glob::compile(name.split('*'), ".*").is_some_and(is_tracked)
+}
+
+/// The names that the matching files outside modules set. The script's directory is unknown, so any can precede the path.
+fn shared_names(tree: &Tree, pattern: &str) -> Vec<String> {
+    let path = glob::compile(format!("*/{}", relative_path("", pattern)).split('*'), ".*");
+    let matches = |file: &str| {
+        path.as_ref()
+            .is_some_and(|path| path.is_match(&format!("/{file}")))
+    };
+    let is_shared =
+        |file: &str| !ancestors(parent(file)).any(|path| !path.is_empty() && tree.is_module(path));
+    let files = tree
+        .files
+        .iter()
+        .filter(|(file, _)| matches(file) && is_shared(file));
+    files.flat_map(|(_, names)| names.iter().cloned()).collect()
 }

@@ -8,7 +8,9 @@ use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use super::search;
 use crate::create::{
     checkout::{ancestors, parent},
+    evidence::Basis,
     infer::{Directory, Inference, Subject, Tree, infer},
+    recursive::report::Row,
     tests::Repository,
 };
 
@@ -36,6 +38,8 @@ const FILES: [&str; 8] = [
     "backend.hcl",
 ];
 const MODULE: &str = "terraform {\n backend \"s3\" { key = \"a\" }\n}\nvariable \"size\" {}\nvariable \"zone\" { default = 1 }";
+
+const WITHOUT_BACKEND: &str = "provider \"aws\" {}\nvariable \"size\" {}\nresource \"aws_vpc\" \"a\" {}";
 
 /// Each file, and the names that it sets. A `main.tf` is a root.
 type Files = BTreeMap<String, Vec<&'static str>>;
@@ -153,7 +157,7 @@ fn another_branch_does_not_change_the_inference() {
 }
 
 #[test]
-fn another_branch_does_not_change_the_manifests() {
+fn another_branch_changes_no_manifest_and_removes_no_question() {
     for seed in seeds(12) {
         let Case { root, trees } = case(seed);
         let [alone, added, renamed] = trees.each_ref().map(|files| {
@@ -164,10 +168,10 @@ fn another_branch_does_not_change_the_manifests() {
                     .collect();
                 (
                     file.as_str(),
-                    if file.ends_with("main.tf") {
-                        MODULE.to_owned()
-                    } else {
-                        values
+                    match file.strip_suffix("/main.tf") {
+                        Some(directory) if directory != root && seed % 2 == 0 => WITHOUT_BACKEND.to_owned(),
+                        Some(_) => MODULE.to_owned(),
+                        None => values,
                     },
                 )
             });
@@ -179,11 +183,21 @@ fn another_branch_does_not_change_the_manifests() {
                 .rows
                 .into_iter()
                 .filter(|row| row.directory == root);
-            BTreeSet::from_iter(rows.map(|row| row.workspace["spec"].to_string()))
+            let is_open = |row: &Row| {
+                row.decisions
+                    .iter()
+                    .any(|decision| decision.evidence.basis == Basis::Open)
+            };
+            BTreeMap::from_iter(rows.map(|row| (row.workspace["spec"].to_string(), is_open(&row))))
         });
-        assert!(
-            !alone.is_empty() && alone == added && alone == renamed,
-            "seed {seed}, root {root}: {trees:#?}"
-        );
+        for other in [added, renamed] {
+            let is_as_open = alone
+                .iter()
+                .all(|(spec, is_open)| other.get(spec) >= Some(is_open));
+            assert!(
+                !alone.is_empty() && alone.len() == other.len() && is_as_open,
+                "seed {seed}, root {root}: {trees:#?}"
+            );
+        }
     }
 }

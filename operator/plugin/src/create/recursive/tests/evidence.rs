@@ -62,6 +62,83 @@ fn a_branch_with_the_name_of_a_root_is_only_a_choice() {
 }
 
 #[test]
+fn the_files_of_a_neighbor_are_never_selected() {
+    let module = partial("a", SIZE);
+    for (root, neighbor) in [
+        ("shop/net", "blog/settings"),
+        ("envs/dev", "envs/prod"),
+        ("shop/net", "shared/config"),
+    ] {
+        let files = [
+            ("main.tf", &*module, root),
+            ("backend.hcl", BUCKET, neighbor),
+            ("account.tfvars", "size = 1", neighbor),
+        ];
+        let files = files.map(|(name, text, directory)| (format!("{directory}/{name}"), text));
+        let report = search(
+            &Repository::with_files(&files.each_ref().map(|(file, text)| (&**file, *text))),
+            ".",
+        );
+        for choice in [Choice::Backend, Choice::VariableFiles] {
+            let decision = decision(&report, &report.rows[0].name, choice);
+            assert!(decision.contains(": none (open"), "{}", report.text());
+        }
+    }
+}
+
+#[test]
+fn files_beside_another_root_are_choices() {
+    check(
+        &[
+            (
+                "app/main.tf",
+                &s3("key = \"a\"", "variable \"size\" { default = 1 }"),
+            ),
+            ("envs/app/prod.tfvars", "size = 2"),
+            ("envs/bootstrap/main.tf", &s3("key = \"b\"", "")),
+        ],
+        &[
+            "app | choose among: --var-file ../envs/app/prod.tfvars",
+            "bootstrap",
+        ],
+    );
+}
+
+#[test]
+fn what_an_atlantis_workflow_computes_is_not_declared() {
+    for (step, expected) in [
+        (
+            "{env: {name: TF_CLI_ARGS_plan, command: cat}}",
+            "choose among: --var-file prod.tfvars",
+        ),
+        (
+            "{plan: {extra_args: [-var, size=3]}}",
+            "variables that scripts set: size",
+        ),
+        (
+            "{env: {name: TF_WORKSPACE, value: blue}}",
+            "--terraform-workspace",
+        ),
+        ("{run: terraform workspace select blue}", "--terraform-workspace"),
+        ("{run: '# terraform plan -var-file=prod.tfvars'}", ""),
+    ] {
+        let projects = "[{dir: app, workflow: own}, {dir: db}]";
+        let atlantis =
+            format!("projects: {projects}\nworkflows: {{own: {{plan: {{steps: [init, {step}, plan]}}}}}}");
+        let variable = "variable \"size\" { default = 1 }";
+        check(
+            &[
+                ("atlantis.yaml", &atlantis),
+                ("app/main.tf", &s3("key = \"a\"", variable)),
+                ("app/prod.tfvars", "size = 2"),
+                ("db/main.tf", &s3("key = \"b\"", variable)),
+            ],
+            &[format!("app | {expected}").trim_end_matches(" | "), "db"],
+        );
+    }
+}
+
+#[test]
 fn a_farther_file_is_selected_only_if_it_is_needed() {
     let module = s3("key = \"a\"", &format!("{SIZE}\nvariable \"owner\" {{}}"));
     for (common, expected) in [
@@ -210,7 +287,7 @@ workflows:
         &[
             "app-blue env/blue.tfvars blue",
             "app-green env/green.tfvars green",
-            "db-live live.tfvars | confirm --dialect terraform",
+            "db-live live.tfvars",
             "dns-label label | confirm --terraform-workspace label",
         ],
     );
@@ -265,6 +342,8 @@ fn the_dialect_follows_the_repository() {
             &[("Makefile", tofu), ("ci.sh", "terraform plan")],
             "OpenTofu (open",
         ),
+        (&[("lunch.sh", "grep tofu menu.txt")], "Terraform (open"),
+        (&[("Makefile", "TF ?= tofu")], "OpenTofu (inferred"),
         (&[("README.md", "    tofu plan")], "OpenTofu (open"),
         (
             &[("Makefile", terraform), ("b/db/.terraform.lock.hcl", TOFU_LOCK)],

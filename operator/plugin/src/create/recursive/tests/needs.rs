@@ -76,6 +76,10 @@ fn what_a_module_takes_from_the_machine_is_named() {
             "data \"terraform_remote_state\" \"a\" {\n backend = \"s3\"\n config = { profile = \"a\" }\n}",
             "profile: terraform_remote_state",
         ),
+        (
+            "provider \"aws\" { shared_config_files = [\"/etc/a\"] }",
+            "home files: aws.shared_config_files",
+        ),
         ("provider \"vault\" {}", "credentials: vault"),
         ("resource \"gandi_domain\" \"a\" {}", "credentials: gandi"),
         ("provider \"vault\" { token = \"CANARY\" }", ""),
@@ -178,6 +182,31 @@ fn what_a_script_passes_is_named_until_an_option_declares_it() {
             "--terraform-workspace",
             "--terraform-workspace default",
         ),
+        (
+            "uses: a/terraform-apply\nwith:\n  variables: |\n    replicas = 3",
+            "variables that scripts set: replicas",
+            "--vars-from a:replicas",
+        ),
+        (
+            "run: terraform apply -var-file=$FILE",
+            "the variable file that a script supplies",
+            "--no-detect",
+        ),
+        (
+            "run: terraform init -backend-config=ignored.hcl",
+            "the backend that a script supplies",
+            "--no-detect",
+        ),
+        (
+            "run: cp $ENV.txt app/backend_override.tf # terraform",
+            "the backend that a script supplies",
+            "--backend-config key=b",
+        ),
+        (
+            "task: TerraformTaskV4\nbackendAWSKey: a",
+            "backend settings that scripts set: key",
+            "--backend-config key=b",
+        ),
     ] {
         let files = [(".github/workflows/ci.yml", script)];
         assert_eq!(needs(VARIABLE, &files, ""), expected, "{script}");
@@ -190,4 +219,14 @@ fn what_a_script_passes_is_named_until_an_option_declares_it() {
         ("app/terraform.tfvars", "replicas = 2"),
     ];
     assert_eq!(needs(VARIABLE, &files, ""), "");
+
+    let files = [("ci.sh", "terraform plan -var replicas=3"), files[1]];
+    assert_eq!(
+        needs(VARIABLE, &files, "--env TF_VAR_replicas=3"),
+        "variables that scripts set: replicas"
+    );
+    assert_eq!(
+        needs("", &[], "--env TF_WORKSPACE=a --env FORMAT={level}"),
+        "options instead of TF_WORKSPACE"
+    );
 }

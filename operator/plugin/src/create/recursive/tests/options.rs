@@ -178,3 +178,61 @@ fn the_proposed_commands_complete_every_root_once() {
         report.text()
     );
 }
+
+#[test]
+fn listed_workspaces_select_the_environments_that_they_are_named_after() {
+    let repository = Repository::with_files(&[
+        ("app/main.tf", &s3("key = \"a\"", SIZE)),
+        ("app/dev.tfvars", "size = 1"),
+        ("app/prod.tfvars", "size = 2"),
+    ]);
+    assert_eq!(
+        rows(&repository, "--terraform-workspace app-dev,app-prod,default"),
+        [
+            "app default | choose among: --var-file dev.tfvars, --var-file prod.tfvars | variables: size",
+            "app-dev dev.tfvars app-dev",
+            "app-prod prod.tfvars app-prod",
+        ]
+    );
+    let report = search_with(
+        &repository,
+        "--provider-config cloud --terraform-workspace default",
+    );
+    assert!(report.text().contains("its own state") && !report.text().contains("kubectl ashlar create"));
+}
+
+#[test]
+#[cfg(unix)]
+fn a_command_affects_no_root_outside_its_group() {
+    let repository = Repository::with_files(&[
+        (
+            "a/main.tf",
+            &s3("key = \"a\"", "variable \"zone\" { default = 1 }"),
+        ),
+        ("a/Makefile", "export TF_VAR_zone = 1"),
+        (
+            "modules/a/main.tf",
+            &s3("key = \"a\"", "variable \"zone\" { default = 1 }"),
+        ),
+        ("modules/b/main.tf", &s3("key = \"b\"", "")),
+        ("modules/c/main.tf", OUTPUT),
+    ]);
+    let report = search_with(&repository, "--provider-config cloud");
+    assert_eq!(
+        report
+            .groups
+            .iter()
+            .filter(|group| group.command.contains("TF_VAR_zone"))
+            .map(|group| group.rows.len())
+            .sum::<usize>(),
+        1
+    );
+    assert_eq!(
+        follow(&report),
+        [
+            "a | its own state (same state as ./modules/a)",
+            "modules-a | its own state (same state as ./a)",
+            "modules-b"
+        ]
+    );
+}
