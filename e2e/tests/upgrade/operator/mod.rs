@@ -19,6 +19,7 @@ mod plans;
 pub(crate) mod production;
 pub(crate) mod pull_request;
 pub(crate) mod replica;
+pub(crate) mod retained_objects;
 pub(crate) mod reusable_job;
 pub(crate) mod reviews;
 pub(crate) mod safeguards;

@@ -81,6 +81,8 @@ enum Case {
     ApplyIdentity,
     /// A pull request with a submitted manifest, and a PlanRequest with local files.
     PlanRequests,
+    /// The deletion of retained objects, in a hold, in a Job's report and in the basis of a preview.
+    RetainedObjects,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -128,6 +130,7 @@ fn main() -> Result<()> {
             Case::ReusableJob => operator::reusable_job::record,
             Case::ApplyIdentity => operator::apply_identity::record,
             Case::PlanRequests => operator::plan_requests::record,
+            Case::RetainedObjects => operator::retained_objects::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

@@ -1,4 +1,4 @@
-//! The sets `v12` to `v16`, whose formats belong to no release yet.
+//! The sets `v12` to `v18`, whose formats belong to no release yet.
 
 use anyhow::Result;
 
@@ -51,4 +51,10 @@ fn upgrade_v16_plans_with_an_apply_identity_keep_their_effect() -> Result<()> {
 #[test]
 fn upgrade_v17_submitted_files_and_manifests_are_planned() -> Result<()> {
     run("v17/plan-requests", operator::plan_requests::check)
+}
+
+// Guards: format v18/retained-objects
+#[test]
+fn upgrade_v18_the_deletion_of_a_retained_object_needs_approval() -> Result<()> {
+    run("v18/retained-objects", operator::retained_objects::check)
 }

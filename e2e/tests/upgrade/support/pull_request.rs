@@ -26,6 +26,13 @@ const DEPENDENT: &str = r#"
 variable "upstream" {}
 resource "terraform_data" "replaced" { triggers_replace = var.upstream }
 "#;
+/// A module with an ordinary object, and one that the OpenTofu dialect marks as retained.
+pub(crate) const RETAINED: &str = r#"
+resource "terraform_data" "ordinary" {}
+resource "terraform_data" "retained" {
+  lifecycle { destroy = false }
+}
+"#;
 
 /// Starts a host whose default branch has the first release, in the directory `app`.
 pub(crate) fn start_host() -> Result<StandIn> {
@@ -56,6 +63,24 @@ pub(crate) fn propose_outputs(host: &StandIn) -> Result<(u64, String)> {
     let label = ("app/label.tf", Some(r#"output "label" { value = "second" }"#));
     host.commit("change", DEFAULT_BRANCH, &[label])?;
     propose_release(host)
+}
+
+/// Like [`start_host`], and adds the resources of [`RETAINED`].
+pub(crate) fn start_host_with_retained_object() -> Result<StandIn> {
+    let host = start_host()?;
+    host.commit(
+        DEFAULT_BRANCH,
+        DEFAULT_BRANCH,
+        &[("app/retained.tf", Some(RETAINED))],
+    )?;
+    Ok(host)
+}
+
+/// Opens a pull request that removes the resources of [`RETAINED`], and returns its head commit.
+pub(crate) fn propose_deletion(host: &StandIn) -> Result<String> {
+    let head = host.commit("change", DEFAULT_BRANCH, &[("app/retained.tf", None)])?;
+    host.open_pull_request(&NewPullRequest::new("change"))?;
+    Ok(head)
 }
 
 /// The entry of a Workspace in a PullRequest's status, or null.
