@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{
     checkout::{Checkout, ancestors},
     module::RootModule,
+    needs::SourcePath,
     note::{Note, abridge},
     outline::Outline,
 };
@@ -77,13 +78,20 @@ impl Lacking {
             }
         }
 
-        // A child module may have no instances, and then reads nothing.
-        for path in outline.usage.files.iter().filter(|_| directory.path == root.path) {
-            let is_tracked = root
-                .resolve(path)
-                .is_some_and(|path| root.repository.files.contains(&path));
-            if !is_tracked && !path.starts_with('~') && !is_rooted(path) {
-                self.files.insert(shown(root, path));
+        for file in &outline.usage.files {
+            let (start, path) = (
+                if matches!(file, SourcePath::InModule(_)) {
+                    directory
+                } else {
+                    root
+                },
+                file.text(),
+            );
+            let is_tracked = |path: String| {
+                root.repository.files.contains(&path) || root.at(&path).files().next().is_some()
+            };
+            if !start.resolve(path).is_some_and(is_tracked) && !path.starts_with('~') && !is_rooted(path) {
+                self.files.insert(shown(start, path));
             }
         }
     }
@@ -109,7 +117,7 @@ impl Lacking {
                 !files.is_empty(),
                 format!("files: {}", abridge(&files)),
                 format!(
-                    "The module reads files that Git does not track: {}. Commit them, or add them to spec.source.extraFiles.",
+                    "The module refers to files that Git does not track: {}. Commit them, or add them to spec.source.extraFiles.",
                     files.join(", ")
                 ),
             ),

@@ -135,6 +135,11 @@ impl CredentialArgs {
             .filter_map(|option| option.split(':').next())
     }
 
+    /// Whether `--vars-from` has a Secret that may set any variable.
+    pub(super) fn has_unlisted_variables(&self) -> bool {
+        self.vars_from.iter().any(|option| !option.contains(':'))
+    }
+
     /// Whether `--vars-from` lists this key.
     pub(super) fn lists_variable(&self, name: &str) -> bool {
         let mut lists = self.vars_from.iter().filter_map(|option| option.split_once(':'));

@@ -117,12 +117,13 @@ fn generate(
         stack.add_options(&args.environment)?;
         (stack, name::of_directory(&checkout, url))
     } else {
-        let module = RootModule::read(
+        let mut module = RootModule::read(
             &checkout,
             &BTreeMap::new(),
             survey.dialect(&checkout, args.dialect),
             &mut notes,
         )?;
+        module.backend = module.backend.or(args.environment.backend_type()?);
         let environment = Root::new(&checkout, &module, &survey)?.select(&args.environment, &mut notes)?;
         let name = name::derive(&checkout, url, &environment);
         (

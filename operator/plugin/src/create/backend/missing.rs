@@ -4,6 +4,8 @@
 //! and settings are merged. A setting also counts as present if [`Supplied`] shows that an environment variable may
 //! provide it.
 
+use std::rc::Rc;
+
 use super::{
     arguments::{Arguments, MISSING, arguments},
     hcp,
@@ -15,6 +17,7 @@ use crate::create::{
     evidence::{Basis, Choice},
     note::Note,
     stack::Stack,
+    survey::Script,
     values::{Assignments, text},
 };
 
@@ -40,7 +43,7 @@ impl Supplied<'_> {
     ) -> Vec<Note> {
         let module = &stack.module;
         let Some(arguments) = arguments(module.backend.as_deref()) else {
-            return Vec::new();
+            return Vec::from_iter(generated_by_script(stack));
         };
 
         let mut notes = Vec::new();
@@ -186,6 +189,26 @@ fn supplied_by_script(stack: &Stack) -> Option<Note> {
     let note = Note::need("the backend that a script supplies", text)
         .opens(Choice::Backend, "a script supplies settings");
     Some(note.answered_by(Answer::Selection(asked("--backend-config", "", "BACKEND_CONFIG"))))
+}
+
+/// A note if a module has no backend block, but a script may generate one.
+fn generated_by_script(stack: &Stack) -> Option<Note> {
+    let may_generate = |script: &&Rc<Script>| {
+        !script.is_document && (script.supplies_backend || !script.backend_settings.is_empty())
+    };
+    let script = stack
+        .scripts
+        .iter()
+        .find(may_generate)
+        .filter(|_| stack.module.backend.is_none())?;
+    let text = format!(
+        "The module has no backend block, but {} may generate one. If so, pass --backend-config type=TYPE with that backend's \
+         settings, instead of copying the state.",
+        script.path
+    );
+    let note = Note::need("the backend that a script supplies", text)
+        .opens(Choice::Backend, "a script may generate the backend block");
+    Some(note.answered_by(ask_for("type")))
 }
 
 fn files_note(values: &Assignments) -> Option<Note> {

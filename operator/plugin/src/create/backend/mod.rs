@@ -14,7 +14,7 @@ mod supplied;
 
 use std::collections::BTreeMap;
 
-use anyhow::bail;
+use anyhow::{bail, ensure};
 use ashlar_port::HCP_HOSTNAME;
 use serde_json::{Value as Json, json};
 
@@ -36,10 +36,13 @@ pub(super) use self::{
     supplied::Supplied,
 };
 
+/// The start of the `--backend-config` option that stands for a generated backend block. No backend has such an argument.
+pub(super) const TYPE_OPTION: &str = "type=";
+
 /// The partial configuration that completes the backend block.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub(super) struct Backend {
-    /// The type of the backend. Set only for Terragrunt's `remote_state`, where the module need not have a backend block.
+    /// The type of the backend. Set only if the module has no backend block, because Terragrunt or a script generates it.
     pub(super) ty: Option<String>,
     pub(super) files: Vec<String>,
     pub(super) settings: BTreeMap<String, String>,
@@ -57,10 +60,17 @@ impl Backend {
             let Some(arguments) = arguments(module.backend.as_deref()) else {
                 bail!(
                     "--backend-config needs a committed backend block of the type s3, gcs, azurerm, http, \
-                     kubernetes or remote, or a cloud block."
+                     kubernetes or remote, or a cloud block. If a script generates the block, also pass --backend-config type=TYPE."
                 );
             };
-            if let Some((name, value)) = option.split_once('=') {
+            if let Some(ty) = option.strip_prefix(TYPE_OPTION) {
+                ensure!(
+                    ty == arguments.backend,
+                    "--backend-config {TYPE_OPTION}: the module has a {} backend.",
+                    arguments.backend
+                );
+                self.ty = Some(ty.to_owned());
+            } else if let Some((name, value)) = option.split_once('=') {
                 arguments.check_public(name.trim(), value, index + 1)?;
                 self.settings.insert(name.trim().to_owned(), value.to_owned());
             } else {

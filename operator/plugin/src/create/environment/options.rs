@@ -25,6 +25,8 @@ pub(in crate::create) struct EnvironmentArgs {
     #[arg(long, value_name = "FILE")]
     pub(super) var_file: Vec<String>,
     /// Backend file, relative like --var-file, or one setting, as for `terraform init`. Credentials are rejected. Repeat for several.
+    ///
+    /// If a script generates the backend block, name its type with `type=TYPE`.
     #[arg(long, value_name = "FILE|NAME=VALUE")]
     pub(super) backend_config: Vec<String>,
     /// Terraform workspace, as `terraform workspace list` shows it. Required if the checkout has selected one other than `default`.
@@ -49,6 +51,19 @@ impl EnvironmentArgs {
         self.var_file.iter().chain(self.backend_files())
     }
 
+    /// The type of backend for a module without a backend block.
+    pub(in crate::create) fn backend_type(&self) -> anyhow::Result<Option<String>> {
+        let ty = self
+            .backend_config
+            .iter()
+            .find_map(|value| value.strip_prefix(backend::TYPE_OPTION));
+        ensure!(
+            ty.is_none_or(|ty| backend::is_readable(Some(ty)) && ty != "cloud"),
+            "--backend-config type= expects s3, gcs, azurerm, http, kubernetes or remote."
+        );
+        Ok(ty.map(str::to_owned))
+    }
+
     /// Whether the options determine the files of this kind.
     pub(super) fn declares(&self, kind: FileKind) -> bool {
         self.no_detect
@@ -67,8 +82,9 @@ impl EnvironmentArgs {
 
     /// Checks what does not depend on a module, so that a mistake is reported once.
     pub(in crate::create) fn check(&self) -> anyhow::Result<()> {
+        self.backend_type()?;
         for (position, value) in (1..).zip(&self.backend_config) {
-            if let Some((name, value)) = value.split_once('=') {
+            if let Some((name, value)) = value.split_once('=').filter(|(name, _)| *name != "type") {
                 backend::check_setting(name.trim(), value, position)?;
             }
         }
@@ -99,6 +115,7 @@ impl EnvironmentArgs {
         let inapplicable = self
             .backend_config
             .extract_if(.., |value| match value.split_once('=') {
+                Some(("type", value)) => ty != Some(value),
                 Some((name, value)) => !ty.is_some_and(|ty| backend::is_public(ty, name.trim(), value)),
                 None => !backend::is_readable(ty),
             });

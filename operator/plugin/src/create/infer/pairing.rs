@@ -313,6 +313,21 @@ fn seeds<'a>(subject: &Subject, files: &'a [Labelled<'a>]) -> Vec<&'a Labelled<'
                 .any(|other| file.is_nested(other) && has_state(other))
     });
 
+    // Nor is it a seed if it is the only such file, and sets none of the names in `prod.tfvars`.
+    let extensions = |base: &Labelled| {
+        files
+            .iter()
+            .filter(|file| file.is_nested(base) && file.label.len() > base.label.len())
+            .count()
+    };
+    let complements = |file: &Labelled, base: &Labelled| {
+        let (own, other) = (file.candidate, base.candidate);
+        let is_extension =
+            file.is_nested(base) && file.label.len() > base.label.len() && extensions(base) == 1;
+        is_extension && !base.is_layer && own.kind == other.kind && own.names.is_disjoint(&other.names)
+    };
+    defining.retain(|file| has_state(file) || !files.iter().any(|base| complements(file, base)));
+
     let by_key = |kind: FileKind| {
         let files = defining.iter().filter(|file| file.candidate.kind == kind);
         files.map(|file| (file.key(), *file)).collect::<BTreeMap<_, _>>()

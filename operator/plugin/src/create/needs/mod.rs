@@ -2,7 +2,7 @@
 //!
 //! | Module | Subject |
 //! |---|---|
-//! | `usage` | What one module takes from the machine that runs it |
+//! | `usage`, `paths` | What one module takes from the machine that runs it |
 //! | `machine` | Programs, files and profiles |
 //! | `providers` | Credentials |
 //! | `variables` | Values that no committed file sets |
@@ -10,6 +10,7 @@
 //! `backend` and `terraform_workspace` add the needs of the state.
 
 mod machine;
+mod paths;
 mod providers;
 mod usage;
 mod variables;
@@ -18,7 +19,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value as Json;
 
-pub(super) use self::usage::Usage;
+pub(super) use self::{paths::SourcePath, usage::Usage};
 use super::{credentials::CredentialArgs, note::Note, stack::Stack, values::Assignments};
 
 /// A stack, with the values that its Workspace supplies.

@@ -6,9 +6,11 @@ use ashlar_config::Module;
 use ashlar_eval::{calls, evaluate_constant, only_arguments, string_literals, traversals};
 use ashlar_syntax::{Body, Expr, ExprKind, Step, Traversal};
 
+use super::paths::{self, SourcePath};
 use crate::create::words::is_listed;
 
-const FILE_FUNCTIONS: &str = "file filebase64 filebase64sha256 filemd5 filesha1 filesha256 templatefile";
+pub(super) const FILE_FUNCTIONS: &str =
+    "file filebase64 filebase64sha256 filemd5 filesha1 filesha256 templatefile";
 
 #[derive(Clone, Default)]
 pub(in crate::create) struct Usage {
@@ -20,8 +22,7 @@ pub(in crate::create) struct Usage {
     pub(super) programs: Vec<Terms>,
     /// The first argument of each function that reads a file or expands `~`.
     pub(super) paths: Vec<Terms>,
-    /// The files that the module always reads. The paths are right only for a root module.
-    pub(in crate::create) files: Vec<String>,
+    pub(in crate::create) files: BTreeSet<SourcePath>,
 }
 
 #[derive(Clone)]
@@ -49,7 +50,10 @@ impl Usage {
                 .map_or(name, |required| &required.source.name)
                 .to_owned()
         };
-        let mut usage = Self::default();
+        let mut usage = Self {
+            files: paths::find(module),
+            ..Self::default()
+        };
         usage
             .providers
             .extend(module.required_providers.keys().map(|name| type_of(name)));
@@ -57,7 +61,7 @@ impl Usage {
         for (provider, block) in &module.providers {
             usage.providers.insert(type_of(&provider.name));
             usage.add_configuration(module, type_of(&provider.name), &block.body);
-            usage.add_files_of(module, &block.body, true);
+            usage.add_paths_of(module, &block.body);
         }
         for (resource, config) in &module.resources {
             usage.providers.insert(type_of(&config.local_provider.name));
@@ -73,21 +77,13 @@ impl Usage {
                 ),
                 _ => {}
             }
-            usage.add_files_of(
-                module,
-                &config.body,
-                config.count.is_none() && config.for_each.is_none(),
-            );
+            usage.add_paths_of(module, &config.body);
         }
         for call in module.calls.values() {
-            usage.add_files_of(
-                module,
-                &call.body,
-                call.count.is_none() && call.for_each.is_none(),
-            );
+            usage.add_paths_of(module, &call.body);
         }
         for local in module.locals.values() {
-            usage.add_files(module, &local.expr, true);
+            usage.add_paths(module, &local.expr);
         }
         usage
     }
@@ -122,42 +118,24 @@ impl Usage {
         self.configurations.push(Configuration { provider, arguments });
     }
 
-    fn add_files_of(&mut self, module: &Module, body: &Body, is_always_evaluated: bool) {
-        let has_dynamic_block = body.blocks_of("dynamic").next().is_some();
-        visit(body, "", &mut |path, expr| {
-            self.add_files(
-                module,
-                expr,
-                is_always_evaluated && !(has_dynamic_block && path.contains('.')),
-            );
-        });
+    fn add_paths_of(&mut self, module: &Module, body: &Body) {
+        visit(body, "", &mut |_, expr| self.add_paths(module, expr));
     }
 
-    fn add_files(&mut self, module: &Module, expr: &Expr, is_always_evaluated: bool) {
-        let calls = calls(expr).into_iter().filter_map(|call| match &call.kind {
-            ExprKind::Call(call) => Some((&*call.name.name, call.args.first()?)),
-            _ => None,
-        });
-        let calls: Vec<_> = calls.collect();
-        let is_optional = matches!(expr.kind, ExprKind::Conditional { .. })
-            || calls
-                .iter()
-                .any(|(name, _)| is_listed("can fileexists try", name));
-
-        for (name, argument) in calls {
-            let reads_file = is_listed(FILE_FUNCTIONS, name);
-            if reads_file || name == "pathexpand" {
-                self.paths.push(Terms::new(module, argument));
-            }
-            if reads_file && is_always_evaluated && !is_optional {
-                self.files.extend(constant_path(argument));
+    fn add_paths(&mut self, module: &Module, expr: &Expr) {
+        for call in calls(expr) {
+            if let ExprKind::Call(call) = &call.kind
+                && (is_listed(FILE_FUNCTIONS, &call.name.name) || &*call.name.name == "pathexpand")
+            {
+                self.paths
+                    .extend(call.args.first().map(|path| Terms::new(module, path)));
             }
         }
     }
 }
 
 /// Calls `action` for each argument in a body and its nested blocks.
-fn visit(body: &Body, prefix: &str, action: &mut dyn FnMut(String, &Expr)) {
+pub(super) fn visit(body: &Body, prefix: &str, action: &mut dyn FnMut(String, &Expr)) {
     // Without a schema, the nested blocks of JSON are arguments.
     let unread = body.unread.is_some().then(|| only_arguments(body.clone()).0);
     for attribute in body.attributes.iter().chain(unread.iter().flatten()) {
@@ -198,7 +176,7 @@ fn flatten(module: &Module, path: String, expr: &Expr, arguments: &mut Vec<(Stri
 }
 
 /// The two names of a reference such as `var.size`.
-fn names(traversal: &Traversal) -> Option<(&str, &str)> {
+pub(super) fn names(traversal: &Traversal) -> Option<(&str, &str)> {
     match traversal.steps.first()? {
         Step::Attr { name, .. } => Some((&traversal.root.name, name)),
         Step::Index { .. } => None,
@@ -235,19 +213,5 @@ impl Terms {
             }
         }
         terms
-    }
-}
-
-/// The value of a path that is constant, apart from a leading `path.module` or `path.root`.
-fn constant_path(path: &Expr) -> Option<String> {
-    let text = |part: &Expr| match &part.kind {
-        ExprKind::Traversal(start) => {
-            matches!(names(start)?, ("path", "module" | "root")).then(|| ".".to_owned())
-        }
-        _ => Some(evaluate_constant(part).0.as_str()?.to_string()),
-    };
-    match &path.kind {
-        ExprKind::Template(parts) => parts.iter().map(text).collect(),
-        _ => text(path),
     }
 }

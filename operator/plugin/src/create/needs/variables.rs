@@ -50,7 +50,7 @@ impl Checklist<'_> {
         self.scripts().find(|script| {
             script
                 .variables
-                .get(name)
+                .get(&name.to_lowercase())
                 .is_some_and(|passing| *passing >= weakest)
         })
     }
@@ -123,7 +123,9 @@ impl Checklist<'_> {
         let (module, environment) = (&self.stack.module, &self.stack.environment);
         let evidence = environment.evidence.get(&Choice::VariableFiles);
         let is_declared = evidence.is_some_and(|evidence| evidence.basis == Basis::Declared);
-        if is_declared || self.has_secret() || earlier.iter().any(|note| note.is_about(Choice::VariableFiles))
+        if is_declared
+            || self.credentials.has_unlisted_variables()
+            || earlier.iter().any(|note| note.is_about(Choice::VariableFiles))
         {
             return None;
         }
@@ -134,7 +136,9 @@ impl Checklist<'_> {
         let defaults: Vec<_> = module.defaults.keys().filter(uses_default).collect();
         let script = self.scripts().find(|script| {
             let is_set = |name: &&String| {
-                script.supplies_variable_file || (!has_files && script.variables_in_files.contains(*name))
+                script.supplies_variable_file
+                    || (!has_files
+                        && (script.computes_variable_file || script.variables_in_files.contains(*name)))
             };
             defaults.iter().any(is_set)
         })?;
@@ -146,11 +150,13 @@ impl Checklist<'_> {
         );
         let note = Note::need("the variable file that a script supplies", text)
             .opens(Choice::VariableFiles, "a script supplies a file");
-        Some(note.answered_by(if script.supplies_variable_file {
-            Answer::Secret(asked("--vars-from", "", "SECRET_FOR_VARIABLES"))
-        } else {
-            Answer::Selection(asked("--var-file", "", "VAR_FILE"))
-        }))
+        Some(note.answered_by(
+            if script.supplies_variable_file || script.computes_variable_file {
+                Answer::Secret(asked("--vars-from", "", "SECRET_FOR_VARIABLES"))
+            } else {
+                Answer::Selection(asked("--var-file", "", "VAR_FILE"))
+            },
+        ))
     }
 
     /// A note if `--env` has a variable that only Terraform's own command line reads.

@@ -83,12 +83,13 @@ impl<'a> Drafter<'a> {
             args, survey, git, ..
         } = *self;
         let mut notes = Vec::new();
-        let module = RootModule::read(
+        let mut module = RootModule::read(
             checkout,
             &BTreeMap::new(),
             survey.dialect(checkout, args.dialect),
             &mut notes,
         )?;
+        module.backend = module.backend.or(args.environment.backend_type()?);
         let uses_name = args
             .environment
             .values()

@@ -221,6 +221,7 @@ fn finish(mut draft: Draft, args: &Args, namespace: Option<&str>) -> anyhow::Res
     let workspace = draft
         .stack
         .workspace(&draft.name, namespace, &credentials, &mut draft.notes)?;
+    draft.notes.extend(states::unknown_environments(&draft));
 
     Ok(Row {
         decisions: draft.stack.decisions(&draft.notes),

@@ -75,6 +75,21 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
     }
 }
 
+/// A note if only the user knows where the state is, and so whether the module has several.
+pub(super) fn unknown_environments(draft: &Draft) -> Option<Note> {
+    let notes = || draft.notes.iter().filter(|note| note.is_about(Choice::Backend));
+    let has = |is_wanted: fn(&Answer) -> bool| notes().flat_map(|note| &note.answers).any(is_wanted);
+    let is_unknown = has(|answer| matches!(answer, Answer::Selection(_)))
+        && !has(|answer| matches!(answer, Answer::Environments(_)));
+
+    let text = format!(
+        "No file shows how many states the module has. If there are several, add --environment NAME,NAME to its command, and \
+         put {ENVIRONMENT} in the backend settings."
+    );
+    (is_unknown && draft.environment.is_none())
+        .then(|| Note::need("--environment, if it has several states", text))
+}
+
 /// Adds a note to each draft that selects the same state as another, or as one of the `unselected` root modules.
 pub(super) fn note_shared(drafts: &mut [Draft], unselected: impl Iterator<Item = Checkout>) {
     let mut users = BTreeMap::<_, Vec<(Option<usize>, String)>>::new();

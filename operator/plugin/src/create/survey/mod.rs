@@ -194,7 +194,9 @@ fn read_scripts(top: &Checkout, tree: &Tree, roots: &BTreeSet<String>) -> Vec<Rc
 /// Looks up the files that a script passes with `-var-file` and `-backend-config`.
 fn add_passed_files(script: &mut Script, top: &Checkout, tree: &Tree) {
     for pattern in &script.variable_files {
-        script.supplies_variable_file |= is_untracked(top, pattern);
+        let is_computed = !file_name(pattern).contains('.');
+        script.computes_variable_file |= is_computed;
+        script.supplies_variable_file |= !is_computed && is_untracked(top, pattern);
         script.variables_in_files.extend(shared_names(tree, pattern));
     }
     for pattern in &script.backend_files {

@@ -87,6 +87,18 @@ fn the_files_of_a_neighbor_are_never_selected() {
 }
 
 #[test]
+fn a_file_that_extends_one_environment_is_not_another() {
+    check(
+        &[
+            ("app/main.tf", &s3("key = \"a\"", SIZE)),
+            ("app/prod.tfvars", "size = 1"),
+            ("app/prod-zones.tfvars", "zone = 2"),
+        ],
+        &["app-prod prod.tfvars | choose among: --var-file prod-zones.tfvars"],
+    );
+}
+
+#[test]
 fn files_beside_another_root_are_choices() {
     check(
         &[

@@ -80,6 +80,10 @@ fn what_a_module_takes_from_the_machine_is_named() {
             "provider \"aws\" { shared_config_files = [\"/etc/a\"] }",
             "home files: aws.shared_config_files",
         ),
+        (
+            "data \"archive_file\" \"a\" {\n source_dir = \"${path.module}/dist\"\n output_path = local.zip\n}\nlocals { zip = \"${path.module}/a.zip\" }",
+            "files: dist",
+        ),
         ("provider \"vault\" {}", "credentials: vault"),
         ("resource \"gandi_domain\" \"a\" {}", "credentials: gandi"),
         ("provider \"vault\" { token = \"CANARY\" }", ""),
@@ -114,6 +118,10 @@ fn child_modules_must_load() {
         (
             "module \"b\" { source = \"../b\" }",
             "child modules: ../modules/b",
+        ),
+        (
+            "variable \"a\" { default = \"a.zip\" }\nlocals { a = \"${path.module}/../${var.a}\" }",
+            "files: ../modules/a.zip",
         ),
         ("password = CANARY {", "valid child modules"),
         ("resource \"vault_mount\" \"a\" {}", "credentials: vault"),
@@ -153,7 +161,7 @@ fn the_operator_must_accept_the_backend() {
 fn what_a_script_passes_is_named_until_an_option_declares_it() {
     for (script, expected, options) in [
         (
-            "env: {TF_VAR_replicas: 3, TF_VAR_other: CANARY}",
+            "env: {TF_VAR_REPLICAS: 3, TF_VAR_other: CANARY}",
             "variables that scripts set: replicas",
             "--env TF_VAR_replicas=3",
         ),
@@ -174,7 +182,7 @@ fn what_a_script_passes_is_named_until_an_option_declares_it() {
         ),
         (
             "run: terraform init -backend-config=key=$ENV",
-            "backend settings that scripts set: key",
+            "backend settings that scripts set: key; --environment, if it has several states",
             "--backend-config key=b",
         ),
         (
@@ -194,17 +202,17 @@ fn what_a_script_passes_is_named_until_an_option_declares_it() {
         ),
         (
             "run: terraform init -backend-config=ignored.hcl",
-            "the backend that a script supplies",
+            "the backend that a script supplies; --environment, if it has several states",
             "--no-detect",
         ),
         (
             "run: cp $ENV.txt app/backend_override.tf # terraform",
-            "the backend that a script supplies",
+            "the backend that a script supplies; --environment, if it has several states",
             "--backend-config key=b",
         ),
         (
             "task: TerraformTaskV4\nbackendAWSKey: a",
-            "backend settings that scripts set: key",
+            "backend settings that scripts set: key; --environment, if it has several states",
             "--backend-config key=b",
         ),
     ] {

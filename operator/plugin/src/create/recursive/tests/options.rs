@@ -236,3 +236,26 @@ fn a_command_affects_no_root_outside_its_group() {
         ]
     );
 }
+
+#[test]
+fn the_options_can_replace_a_generated_backend_block() {
+    let repository = Repository::with_files(&[
+        ("app/main.tf", OUTPUT),
+        (
+            "db/main.tf",
+            "terraform {\n backend \"gcs\" { bucket = \"a\" }\n}",
+        ),
+        (
+            "terraform.sh",
+            "echo \"$block\" > backend_generated.tf\nterraform init",
+        ),
+    ]);
+    assert!(rows(&repository, "")[0].contains("the backend that a script supplies"));
+
+    let options = "--backend-config type=s3 --backend-config bucket=a --backend-config key={path} --backend-config region=r";
+    let report = search_with(&repository, &format!("--provider-config cloud {options}"));
+    assert_eq!(describe(&report), ["app", "db"]);
+    let backend = json!({"type": "s3", "config": {"bucket": "a", "key": "app", "region": "r"}});
+    assert_eq!(report.rows[0].workspace["spec"]["state"]["backend"], backend);
+    assert!(report.rows[1].workspace["spec"]["state"]["backend"]["type"].is_null());
+}

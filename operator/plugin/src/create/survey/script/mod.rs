@@ -41,6 +41,7 @@ pub(in crate::create) struct Script {
     /// The programs that it runs, installs or pins.
     pub(super) programs: BTreeSet<Dialect>,
     pub(super) mentions_opentofu: bool,
+    /// The names are in lowercase, because some scripts convert them.
     pub(in crate::create) variables: BTreeMap<String, Passing>,
     /// The files in `-var-file`. `*` stands for a part that the script computes.
     pub(super) variable_files: BTreeSet<String>,
@@ -48,6 +49,8 @@ pub(in crate::create) struct Script {
     pub(in crate::create) variables_in_files: BTreeSet<String>,
     /// Whether it writes a variable file that Terraform loads automatically, or passes one that Git does not track.
     pub(in crate::create) supplies_variable_file: bool,
+    /// Whether it computes the whole name of a variable file.
+    pub(in crate::create) computes_variable_file: bool,
     /// The names in `-backend-config=NAME=VALUE`.
     pub(in crate::create) backend_settings: BTreeSet<String>,
     /// The files in `-backend-config`, like `variable_files`.
@@ -75,12 +78,17 @@ impl Script {
             (TERRAFORM_VERSION, _) => script.programs = [Dialect::Terraform].into(),
             (_, Ok(patterns)) => {
                 let mut input = None;
+                // Other programs have workspaces too.
+                let has_actions = ["/terraform-", "/tofu-", "terraform/plan", "terraform/apply"]
+                    .iter()
+                    .any(|name| text.contains(name));
                 for original in text.lines().map(str::trim).filter(|line| !is_comment(line)) {
                     let line = patterns.expansion.replace_all(original, "*");
                     script.add_programs(patterns, original);
                     script.add_values(patterns, &line, original);
                     script.add_inputs(patterns, &line, &mut input);
                     script.add_roots(patterns, &line, roots);
+                    script.selects_workspace |= has_actions && line.starts_with("workspace: ");
                 }
             }
             (_, Err(_)) => {}
@@ -118,11 +126,11 @@ impl Script {
         // Make can set a variable inside an expansion.
         for found in patterns.environment_variable.captures_iter(original) {
             self.variables
-                .entry(found[1].to_owned())
+                .entry(found[1].to_lowercase())
                 .or_insert(Passing::Environment);
         }
         for found in patterns.variable.captures_iter(original) {
-            self.variables.insert(found[1].to_owned(), Passing::Option);
+            self.variables.insert(found[1].to_lowercase(), Passing::Option);
         }
         for (is_backend, value) in options(line) {
             self.add_option(is_backend, value);
@@ -170,7 +178,7 @@ impl Script {
                 let name = patterns
                     .assignment
                     .captures(value)
-                    .map(|found| found[1].to_owned());
+                    .map(|found| found[1].to_lowercase());
                 self.variables.extend(name.map(|name| (name, Passing::Option)));
             }
             Some(name) => self.add_option(name.starts_with("backend"), unquote(value).replace(' ', "")),

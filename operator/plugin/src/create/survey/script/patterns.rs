@@ -49,7 +49,7 @@ pub(super) static PATTERNS: LazyLock<Result<Patterns, regex::Error>> = LazyLock:
         )?,
         assignment: Regex::new(r"^([A-Za-z0-9_-]+) *=")?,
         workspace: Regex::new(
-            r"\sworkspace +(select|new)|TF_WORKSPACE\S{0,2} *[:?]?[=:]|^(- )?(tf_|terraform_)?workspace: *[^ ]",
+            r"\sworkspace +(select|new)|TF_WORKSPACE\S{0,2} *[:?]?[=:]|^(tf|terraform)[-_]workspace: *[^ ]",
         )?,
         written_variable_file: Regex::new(r"(>|(cp|ln|mv|tee) .* )\s*\S*(terraform|\.auto)\.tfvars")?,
         written_backend: Regex::new(
