@@ -201,6 +201,9 @@ fn print_advice(args: &Args, printer: &Printer) {
              also list {account}. Let nobody but administrators create Pods or read Secrets in this namespace."
         ));
     }
+    if args.apply_account.is_some() || !args.reporter.is_empty() {
+        note("--apply-account and --reporter need version 0.3.0 of the chart, or a later one.");
+    }
     if args.secret.is_empty() {
         note(
             "The account can read no credentials. Pass --secret for each Secret that a Workspace refers to.",

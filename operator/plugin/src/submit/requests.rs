@@ -175,7 +175,7 @@ impl Requests {
                 Some(status) if is_done(status) => return Ok(status.clone()),
                 Some(_) => {}
                 None => ensure!(
-                    start.elapsed() < ACCEPT_TIMEOUT,
+                    start.elapsed() < ACCEPT_TIMEOUT && Instant::now() < self.deadline,
                     "The operator has not answered PlanRequest {name}. Check that it is running, is up to date, and watches this namespace."
                 ),
             }

@@ -187,12 +187,16 @@ impl Root<'_> {
                 continue;
             }
             let spell = |file: &String| option(kind.option(), &placeholders.generalize(file));
-            let choices: Vec<_> = variant
+            let mut choices: Vec<_> = variant
                 .pairing
                 .choices
                 .iter()
                 .filter(|file| file.kind == kind)
                 .collect();
+            choices.sort_by_key(|file| {
+                !is_shared_name(file_name(&file.file).split('.').next().unwrap_or_default())
+            });
+
             // The more general file comes first, and it usually has the shorter path.
             let length = selected.last().map_or(0, |file| words(file).len());
             let is_general =

@@ -21,7 +21,7 @@ use crate::create::{
 
 /// Words that describe a file or directory, and not an environment.
 const GENERIC_WORDS: &str = "auto azurerm backend backends cfg conf config configs configuration env environment \
-    environments envs gcs hcl ini inputs json parameters params projects s3 settings stages state terraform tf tfbackend tfbackends \
+    environments envs etc gcs hcl ini inputs json parameters params projects s3 settings stages state terraform tf tfbackend tfbackends \
     tfconfig tfstate tfvar tfvars txt values var variables vars workspace workspaces";
 /// Names of the files that several environments share.
 const SHARED_WORDS: &str = "all base common default defaults global globals shared";

@@ -63,8 +63,8 @@ impl Checklist<'_> {
         };
         let name = |terms| {
             self.texts(terms)
-                .next()
                 .map(file_name)
+                .find(|name| *name != "env")
                 .filter(is_plain)
                 .unwrap_or("a computed one")
         };

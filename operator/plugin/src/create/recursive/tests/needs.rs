@@ -47,7 +47,7 @@ fn what_a_module_takes_from_the_machine_is_named() {
             "programs: aws",
         ),
         (
-            "data \"external\" \"a\" { program = [\"python3\", \"CANARY\"] }",
+            "data \"external\" \"a\" { program = [\"/usr/bin/env\", \"python3\", \"CANARY\"] }",
             "programs: python3",
         ),
         (
