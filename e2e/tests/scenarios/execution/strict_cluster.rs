@@ -1,6 +1,6 @@
 //! Checks that the other scenarios really run under a quota, a LimitRange and the permissions for owner references.
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, eventually};
 use ashlar_testkit::{cluster::quota, skip};
 use serde_json::{Value, json};
@@ -32,15 +32,26 @@ fn quotas_limit_ranges_and_owner_permissions_are_enforced() -> Result<()> {
         "cannot set an ownerRef",
     );
 
-    namespace.apply_workspace(
-        "app",
-        &json!({"source": {"inline": {"files": {"main.tf": "locals {}"}}}}),
-    )?;
-    eventually("the quota counts the Workspace", || {
-        let object = namespace
-            .get("resourcequota", quota::NAME)?
-            .context("the namespace has no quota")?;
-        Ok(object["status"]["used"]["count/workspaces.ashlar.dev"] == "1")
+    // The quota controller can overwrite a new usage with an outdated one for five minutes, so this checks a denial instead.
+    let limit = json!([{"op": "replace", "path": "/spec/hard/count~1workspaces.ashlar.dev", "value": "0"}]);
+    run(&format!(
+        "patch resourcequota {} --type=json --patch={limit}",
+        quota::NAME
+    ))?;
+    let workspace = json!({
+        "apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": "app"},
+        "spec": {"source": {"inline": {"files": {"main.tf": "locals {}"}}}},
+    });
+    let create = [
+        "create",
+        "--namespace",
+        &namespace.name,
+        "--dry-run=server",
+        "--filename=-",
+    ];
+    eventually("the quota denies a Workspace", || {
+        let created = bench.kubectl_with(&create, &workspace.to_string());
+        Ok(created.is_err_and(|error| format!("{error:#}").contains("exceeded quota")))
     })?;
 
     eventually("the default account exists", || {
