@@ -232,7 +232,7 @@ fn to_stack(
     })
 }
 
-/// The dialect of the program that Terragrunt is told to run, unless `choice` is declared already.
+/// The dialect of the program that Terragrunt is configured to run, unless `choice` is declared already.
 fn with_program(choice: DialectChoice, program: &str) -> DialectChoice {
     match dialect_of(program).filter(|_| choice.evidence.basis != Basis::Declared) {
         Some(dialect) => DialectChoice::new(dialect, Evidence::declared("Terragrunt")),
