@@ -51,15 +51,15 @@ pub enum SandboxError {
     #[error(
         "the provider sandbox requires Landlock, which is unavailable on this node. With the chart values nodeSelector \
          and jobs.nodeSelector, use a node kernel with Landlock enabled (Linux 5.13 or newer) and a container runtime that \
-         allows its system calls. Alternatively, set the chart value requireFence=false (omit --require-fence); providers \
-         can then read the operator's credentials"
+         allows its system calls. Alternatively, set the chart value requireFence=false (omit --require-fence), and for \
+         Jobs, remove ASHLAR_REQUIRE_FENCE from jobs.extraEnv; providers can then read the credentials of their Pod"
     )]
     NoLandlock,
     /// The seccomp filter cannot be installed.
     #[error(
         "the sandbox requires a seccomp filter, which cannot be installed on this node. Use a node kernel and container \
          runtime that support seccomp filters. Providers, but not local-exec, can run without one: set the chart value \
-         requireFence=false (omit --require-fence)"
+         requireFence=false (omit --require-fence), and for Jobs, remove ASHLAR_REQUIRE_FENCE from jobs.extraEnv"
     )]
     NoSeccomp,
     /// Landlock cannot stop a `local-exec` command from killing its supervisor.

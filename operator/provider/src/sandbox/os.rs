@@ -33,8 +33,7 @@ pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
     let required = request.mode == SandboxMode::Required;
 
     let restricted = landlock::restrict(request);
-    // Landlock restricts the truncation of files only since ABI 3. With an older ABI, seccomp denies it below.
-    let allows_truncation = restricted.as_ref().is_ok_and(|level| level.file_abi < 3);
+    let file_abi = restricted.as_ref().ok().map(|level| level.file_abi);
     match restricted {
         Err(Failure::Exhausted(error)) => return Err(LaunchError::Fence(error)),
         // A *level* is the set of Landlock features in effect. This one has both scopes, so it suffices for any
@@ -52,8 +51,8 @@ pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
 
     // Installed last, so that the filter does not have to allow the calls above.
     let mut filtered = seccomp::apply();
-    if allows_truncation {
-        filtered = filtered.and_then(|()| seccomp::deny_truncation_by_path());
+    if let Some(file_abi) = file_abi {
+        filtered = filtered.and_then(|()| seccomp::supplement_landlock(file_abi));
     }
     match filtered {
         Ok(()) => {}

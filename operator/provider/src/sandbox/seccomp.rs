@@ -134,41 +134,48 @@ pub(crate) fn apply() -> Result<(), FilterError> {
     Ok(())
 }
 
-/// Denies the calls that truncate a file without opening it for writing. Landlock before ABI 3 allows them on any file of the same
-/// user, which includes the working directories of other Workspaces. `ftruncate` and opening for writing still work.
-pub(crate) fn deny_truncation_by_path() -> Result<(), FilterError> {
-    for program in truncation_filters().map_err(FilterError::Make)? {
+/// Denies the file access that this ABI of Landlock cannot restrict.
+///
+/// - Before ABI 5, a device that is opened for neither reading nor writing accepts `ioctl`.
+/// - Before ABI 3, any file of the same user can be truncated by its path, which includes the working directories of other
+///   Workspaces. `ftruncate` and opening for writing still work.
+pub(crate) fn supplement_landlock(file_abi: i32) -> Result<(), FilterError> {
+    if file_abi >= 5 {
+        return Ok(());
+    }
+    for program in file_filters(file_abi < 3).map_err(FilterError::Make)? {
         seccompiler::apply_filter(&program).map_err(FilterError::Apply)?;
     }
     Ok(())
 }
 
-fn truncation_filters() -> Result<[BpfProgram; 2], BackendError> {
-    let denied = [
-        (libc::SYS_truncate, Vec::new()),
-        (libc::SYS_openat, truncation_rules(2)?),
+fn file_filters(denies_truncation: bool) -> Result<[BpfProgram; 2], BackendError> {
+    let mut denied = BTreeMap::from([
+        (libc::SYS_openat, open_rules(2, denies_truncation)?),
         #[cfg(target_arch = "x86_64")]
-        (libc::SYS_open, truncation_rules(1)?),
-    ];
+        (libc::SYS_open, open_rules(1, denies_truncation)?),
+    ]);
+    if denies_truncation {
+        denied.insert(libc::SYS_truncate, Vec::new());
+    }
+
     // A filter cannot read the flags of openat2. Programs fall back to openat.
     let absent = [(libc::SYS_openat2, Vec::new())];
-    Ok([
-        compile(denied.into(), EPERM)?,
-        compile(absent.into(), libc::ENOSYS)?,
-    ])
+    Ok([compile(denied, EPERM)?, compile(absent.into(), libc::ENOSYS)?])
 }
 
-/// Matches `O_TRUNC` without write access in the flags, which are the argument at `index`.
-fn truncation_rules(index: u8) -> Result<Vec<Rule>, BackendError> {
+/// Matches the denied flags of `open`, which are the argument at `index`.
+fn open_rules(index: u8, denies_truncation: bool) -> Result<Vec<Rule>, BackendError> {
     let bits = |flags: i32| u64::from(flags.cast_unsigned());
-    // Both access bits together open a file for neither reading nor writing.
-    let neither = libc::O_WRONLY | libc::O_RDWR;
-    let mask = bits(neither | libc::O_TRUNC);
+    let masked = |mask, flags| rule(index, Comparison::MaskedEq(bits(mask)), bits(flags));
+    // Both access bits together open a file for neither reading nor writing, for which Landlock requires no right.
+    let access = libc::O_WRONLY | libc::O_RDWR;
 
-    [libc::O_RDONLY, neither]
-        .into_iter()
-        .map(|mode| rule(index, Comparison::MaskedEq(mask), bits(mode | libc::O_TRUNC)))
-        .collect()
+    let mut rules = vec![masked(access, access)?];
+    if denies_truncation {
+        rules.push(masked(access | libc::O_TRUNC, libc::O_RDONLY | libc::O_TRUNC)?);
+    }
+    Ok(rules)
 }
 
 fn deny_filter() -> Result<BpfProgram, BackendError> {
@@ -253,20 +260,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn truncation_needs_a_file_that_is_open_for_writing() {
+    fn files_cannot_be_opened_in_ways_that_landlock_does_not_restrict() {
         use rustix::fs::{Mode, OFlags, open};
-        let file = tempfile::NamedTempFile::new().unwrap();
-        let filtered = std::thread::spawn(move || {
-            deny_truncation_by_path().unwrap();
-            let modes = [
-                OFlags::RDONLY,
-                OFlags::WRONLY | OFlags::RDWR,
-                OFlags::WRONLY,
-                OFlags::RDWR,
-            ];
-            modes.map(|mode| open(file.path(), mode | OFlags::TRUNC, Mode::empty()).is_ok())
-        });
-        assert_eq!(filtered.join().unwrap(), [false, false, true, true]);
+        let modes = [
+            OFlags::RDONLY | OFlags::TRUNC,
+            OFlags::WRONLY | OFlags::RDWR,
+            OFlags::RDONLY,
+            OFlags::WRONLY | OFlags::TRUNC,
+            OFlags::RDWR | OFlags::TRUNC,
+        ];
+
+        for (abi, expected) in [
+            (2, [false, false, true, true, true]),
+            (4, [true, false, true, true, true]),
+            (5, [true; 5]),
+        ] {
+            let file = tempfile::NamedTempFile::new().unwrap();
+            let filtered = std::thread::spawn(move || {
+                supplement_landlock(abi).unwrap();
+                modes.map(|mode| open(file.path(), mode, Mode::empty()).is_ok())
+            });
+            assert_eq!(filtered.join().unwrap(), expected, "ABI {abi}");
+        }
     }
 
     #[test]

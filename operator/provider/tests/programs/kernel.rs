@@ -29,9 +29,7 @@ async fn a_file_that_is_not_writable_cannot_be_truncated() {
         "truncate('../secrets/token', 0) or die $!",
         "use Fcntl; sysopen(my $file, 'file', O_RDONLY | O_TRUNC) or die $!",
     ] {
-        let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", script]).await;
-        let is_denied = output.contains("Permission denied") || output.contains("not permitted");
-        assert!(!succeeded(outcome) && is_denied, "{script}: {output}");
+        assert_denied(&fixture, script).await;
     }
     for file in ["secrets/token", "module/file"] {
         assert_ne!(std::fs::read(fixture.path(file)).unwrap(), b"");
@@ -39,10 +37,19 @@ async fn a_file_that_is_not_writable_cannot_be_truncated() {
 }
 
 #[tokio::test]
-async fn other_devices_cannot_be_opened() {
-    let (output, outcome) = Fixture::new().shell("exec 3< /dev/ptmx").await;
-    assert!(
-        !succeeded(outcome) && output.contains("Permission denied"),
-        "{output}"
-    );
+async fn other_devices_cannot_be_used() {
+    let fixture = Fixture::new();
+    for script in [
+        "sysopen(my $device, '/dev/ptmx', 0) or die $!",
+        // Mode 3 needs no right of Landlock. The request reads the number of the terminal.
+        "sysopen(my $device, '/dev/ptmx', 3) or die $!; ioctl($device, 0x80045430, my $number = '') or die $!",
+    ] {
+        assert_denied(&fixture, script).await;
+    }
+}
+
+async fn assert_denied(fixture: &Fixture, script: &str) {
+    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", script]).await;
+    let is_denied = output.contains("Permission denied") || output.contains("not permitted");
+    assert!(!succeeded(outcome) && is_denied, "{script}: {output}");
 }

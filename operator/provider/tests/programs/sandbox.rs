@@ -78,7 +78,13 @@ fn without_landlock_only_best_effort_launches_start() {
                 assert_eq!(sandbox.check_providers(), Err(SandboxError::NoLandlock));
                 assert_eq!(sandbox.check_local_exec(), Err(SandboxError::NoSignalScope));
                 check_launch(&[], true, &["Landlock is unavailable"]);
-                let remedy = ["Landlock", "node kernel", "requireFence", "--require-fence"];
+                let remedy = [
+                    "Landlock",
+                    "node kernel",
+                    "requireFence",
+                    "--require-fence",
+                    "jobs.extraEnv",
+                ];
                 check_launch(&["--require-fence"], false, &remedy);
                 check_launch(&["--require-fence", "--foreign"], false, &["local-exec", "6.12"]);
             });
