@@ -173,8 +173,7 @@ impl Tree {
                 |path: &&String| !selection.files.contains_key(*path) && is_config(path, Dialect::OpenTofu);
             for path in files.keys().filter(is_new) {
                 let text = String::from_utf8_lossy(&self.read(path)?).into_owned();
-                let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
-                mentioned.extend(referenced(&text, &[directory, &self.root]));
+                mentioned.extend(referenced(&text, &[directory_of(path), &self.root]));
             }
             selection.files = files;
         }
@@ -269,6 +268,22 @@ impl Tree {
         self.index.as_ref()?.mode(name)
     }
 
+    /// The name of the file that has the content. It differs from `name` if a link leads there.
+    fn target(&self, name: &str) -> String {
+        let target = canonical(&self.top.join(name)).ok();
+        target
+            .and_then(|target| self.name(&target))
+            .unwrap_or_else(|| name.to_owned())
+    }
+
+    fn converted_files(&self, selection: &Selection) -> BTreeSet<String> {
+        let targets = selection.files.keys().map(|name| self.target(name));
+        let outside = targets.filter(|target| !has_ancestor_in(&selection.paths, target));
+        // A path for each file could exceed the length of a command line.
+        let directories = outside.map(|target| directory_of(&target).to_owned());
+        converted_files(&self.top, &directories.chain(selection.paths.clone()).collect())
+    }
+
     /// The file as a commit would have it. `converted` is filled when the first file needs it.
     fn committed_form(
         &self,
@@ -276,17 +291,19 @@ impl Tree {
         selection: &Selection,
         converted: &OnceCell<BTreeSet<String>>,
     ) -> anyhow::Result<UploadedFile> {
-        let (path, mut content) = (self.top.join(name), self.read(name)?);
-        let target = canonical(&path).ok().and_then(|target| self.name(&target));
-        let name = target.as_deref().unwrap_or(name);
+        let (target, mut content) = (self.target(name), self.read(name)?);
 
-        let converted = || converted.get_or_init(|| converted_files(&self.top, &selection.paths));
-        if self.index.is_some() && has_crlf(&content) && converted().contains(name) {
+        let converted = || converted.get_or_init(|| self.converted_files(selection));
+        if self.index.is_some() && has_crlf(&content) && converted().contains(&target) {
             content = with_line_feeds(&content);
         }
-        let is_tracked_executable = self.mode(name).map(|mode| mode == Mode::Executable);
-        let is_executable = is_executable(&path).or(is_tracked_executable);
-        let is_executable = is_executable.unwrap_or(content.starts_with(b"#!"));
+
+        let is_executable = match (&self.index, is_executable(&self.top.join(name))) {
+            (Some(index), on_disk) if index.ignores_permissions || on_disk.is_none() => {
+                index.mode(&target) == Some(Mode::Executable)
+            }
+            (_, on_disk) => on_disk.unwrap_or(content.starts_with(b"#!")),
+        };
         Ok(UploadedFile::new(content, is_executable))
     }
 
@@ -344,6 +361,10 @@ fn is_executable(_: &Path) -> Option<bool> {
     None
 }
 
+fn directory_of(path: &str) -> &str {
+    path.rsplit_once('/').map_or("", |(directory, _)| directory)
+}
+
 fn is_within(path: &str, directory: &str) -> bool {
     directory.is_empty()
         || path
@@ -371,7 +392,7 @@ fn overlaps(paths: &BTreeSet<String>, path: &str) -> bool {
 fn common_directory(paths: &BTreeSet<String>, root: &str) -> String {
     let mut directory = root;
     while !paths.iter().all(|path| is_within(path, directory)) {
-        directory = directory.rsplit_once('/').map_or("", |(parent, _)| parent);
+        directory = directory_of(directory);
     }
     directory.to_owned()
 }

@@ -18,6 +18,8 @@ pub(super) struct GitIndex {
     modes: BTreeMap<String, Mode>,
     /// Git's spelling of each file and directory, by its folded name. Empty if the file system distinguishes spellings.
     spellings: BTreeMap<String, String>,
+    /// Whether a commit takes execute permissions from the index instead of the file system.
+    pub(super) ignores_permissions: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -32,7 +34,10 @@ impl GitIndex {
     pub(super) fn read(top: &Path) -> Option<Self> {
         let names = git(top, "ls-files -z --cached --others --exclude-standard", &[])?;
         let modes = git(top, "ls-files -z --stage", &[])?;
-        Some(Self::parse(&names, &modes, is_set(top, "core.ignorecase")))
+        Some(Self {
+            ignores_permissions: setting(top, "core.filemode") == Some(false),
+            ..Self::parse(&names, &modes, setting(top, "core.ignorecase") == Some(true))
+        })
     }
 
     fn parse(names: &str, modes: &str, ignores_case: bool) -> Self {
@@ -57,6 +62,7 @@ impl GitIndex {
             listed,
             modes: modes.collect(),
             spellings,
+            ignores_permissions: false,
         }
     }
 
@@ -82,7 +88,7 @@ pub(super) fn converted_files(top: &Path, paths: &BTreeSet<String>) -> BTreeSet<
         "--literal-pathspecs ls-files -z --eol --cached --others --exclude-standard",
         &paths,
     );
-    let has_autocrlf = is_set(top, "core.autocrlf");
+    let has_autocrlf = setting(top, "core.autocrlf") == Some(true);
 
     let endings = endings.unwrap_or_default();
     let converted = records(&endings).filter(|(description, _)| is_converted(description, has_autocrlf));
@@ -113,8 +119,9 @@ fn git(top: &Path, arguments: &str, paths: &[String]) -> Option<String> {
     output.status.success().then_some(text)
 }
 
-fn is_set(top: &Path, key: &str) -> bool {
-    git(top, &format!("config --type=bool-or-str {key}"), &[]).is_some_and(|value| value.trim() != "false")
+/// Whether an option of Git is enabled. `None` if it is not configured.
+fn setting(top: &Path, key: &str) -> Option<bool> {
+    git(top, &format!("config --type=bool-or-str {key}"), &[]).map(|value| value.trim() != "false")
 }
 
 /// Each directory of the path, and then the path itself.

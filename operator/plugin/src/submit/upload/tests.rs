@@ -37,23 +37,17 @@ fn checkout(is_git: bool) -> TempDir {
         write(top.path(), path, text.as_bytes());
     }
 
-    for arguments in [
-        &["init", "-q"][..],
-        &["add", "-f", "stacks/app/tracked.auto.tfvars"],
-    ]
-    .into_iter()
-    .filter(|_| is_git)
-    {
-        assert!(
-            Command::new("git")
-                .args(arguments)
-                .current_dir(&top)
-                .status()
-                .unwrap()
-                .success()
-        );
+    if is_git {
+        git(top.path(), "init -q");
+        git(top.path(), "add -f stacks/app/tracked.auto.tfvars");
     }
     top
+}
+
+fn git(top: &Path, arguments: &str) {
+    let mut git = Command::new("git");
+    let status = git.args(arguments.split(' ')).current_dir(top).status();
+    assert!(status.unwrap().success(), "git {arguments}");
 }
 
 fn write(top: &Path, path: &str, content: &[u8]) {
@@ -136,4 +130,47 @@ fn a_link_is_replaced_with_its_target_unless_that_is_outside_the_source() {
 
     let error = upload(top.path()).unwrap_err().to_string();
     assert!(error.contains("outside.txt leads to"), "{error}");
+}
+
+#[cfg(unix)]
+#[test]
+fn a_linked_file_has_the_line_endings_of_a_commit() {
+    let top = checkout(true);
+    git(top.path(), "config core.autocrlf true");
+    for (name, target) in [("a.tf", "shared/a.tf"), ("b.tf", "b.tf")] {
+        write(top.path(), target, b"locals {}\r\n");
+        let link = top.path().join("stacks/app").join(name);
+        std::os::unix::fs::symlink(format!("../../{target}"), link).unwrap();
+
+        let files = upload(top.path()).unwrap().unpack().unwrap();
+        let expected = UploadedFile::new(b"locals {}\n".to_vec(), false);
+        assert_eq!(files[&format!("stacks/app/{name}")], expected);
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn permissions_come_from_the_index_if_git_ignores_those_of_the_file_system() {
+    use std::os::unix::fs::PermissionsExt;
+
+    const SCRIPT: &[u8] = b"#!/bin/sh\n";
+    let top = checkout(true);
+    let scripts = [("tracked", 0o644), ("plain", 0o755), ("new", 0o755)];
+    let scripts = scripts.map(|(name, mode)| (format!("stacks/app/{name}.sh"), mode));
+    for (path, mode) in &scripts {
+        write(top.path(), path, SCRIPT);
+        fs::set_permissions(top.path().join(path), fs::Permissions::from_mode(*mode)).unwrap();
+    }
+    git(top.path(), "add --chmod=+x stacks/app/tracked.sh");
+    git(top.path(), "add --chmod=-x stacks/app/plain.sh");
+
+    for (setting, expected) in [(true, [false, true, true]), (false, [true, false, false])] {
+        git(top.path(), &format!("config core.fileMode {setting}"));
+        let files = upload(top.path()).unwrap().unpack().unwrap();
+
+        for ((path, _), is_executable) in scripts.iter().zip(expected) {
+            let expected = UploadedFile::new(SCRIPT.to_vec(), is_executable);
+            assert_eq!(files[path], expected, "{path} with core.fileMode={setting}");
+        }
+    }
 }
