@@ -11,7 +11,11 @@ mod lsof;
 #[cfg(windows)]
 mod windows;
 
-use std::{io, net::SocketAddr, time::Duration};
+use std::{
+    io,
+    net::{Ipv4Addr, SocketAddr},
+    time::Duration,
+};
 
 use axum::serve::Listener;
 use tokio::{
@@ -43,7 +47,9 @@ impl Listener for OwnUserListener {
         loop {
             let (stream, peer) = Listener::accept(&mut self.0).await;
             let ports = [peer.port(), self.local_addr().map_or(0, |address| address.port())];
-            let lookup = timeout(LOOKUP_TIMEOUT, spawn_blocking(move || is_own(ports)));
+            // The lookups compare ports, and another address can have a socket with the same port.
+            let is_accepted = move || peer.ip() == Ipv4Addr::LOCALHOST && is_own(ports);
+            let lookup = timeout(LOOKUP_TIMEOUT, spawn_blocking(is_accepted));
             if matches!(lookup.await, Ok(Ok(true))) {
                 return (stream, peer);
             }
@@ -77,6 +83,22 @@ mod tests {
 
         assert!(is_own([stream.local_addr()?.port(), port]));
         assert_eq!(is_own([1, port]), std::env::var_os("WSL_DISTRO_NAME").is_some());
+        Ok(())
+    }
+
+    /// Only Linux has further loopback addresses by default.
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn a_connection_from_another_address_is_refused() -> io::Result<()> {
+        let mut listener = OwnUserListener(tokio::net::TcpListener::bind("127.0.0.1:0").await?);
+        let mut streams = Vec::new();
+        for address in [[127, 0, 0, 2], [127, 0, 0, 1]] {
+            let socket = tokio::net::TcpSocket::new_v4()?;
+            socket.bind((address, 0).into())?;
+            streams.push(socket.connect(listener.local_addr()?).await?);
+        }
+
+        assert_eq!(listener.accept().await.1, streams[1].local_addr()?);
         Ok(())
     }
 
