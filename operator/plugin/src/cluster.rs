@@ -9,16 +9,20 @@ use anyhow::Context;
 use ashlar_api::{PullRequest, Workspace, parse_duration};
 use ashlar_diag::Diags;
 use k8s_openapi::NamespaceResourceScope;
-use kube::{Client, Resource, api::ListParams, core::Request};
+use kube::{
+    Client, Resource,
+    api::{GetParams, ListParams},
+    core::Request,
+};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::value::RawValue;
 
-use crate::printer::Printer;
+use crate::{newer_fields, printer::Printer};
 
 pub(crate) use ashlar_client::{
     error::{api_error, needs_role},
     user::current_user,
-    workspace::{FIELD_MANAGER, current_ready, describe, is_working, read as workspace, ready},
+    workspace::{FIELD_MANAGER, current_ready, describe, is_working, ready},
 };
 
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -53,6 +57,18 @@ pub(crate) fn to_error(diags: Diags) -> anyhow::Error {
 
 pub(crate) fn parse_timeout(text: &str) -> Result<Duration, &'static str> {
     parse_duration(text).ok_or("expected a duration such as 30s or 5m")
+}
+
+/// Fails if the Workspace does not exist.
+pub(crate) async fn workspace(client: &Client, name: &str) -> anyhow::Result<Workspace> {
+    let namespace = client.default_namespace();
+    let request = Request::new(Workspace::url_path(&(), Some(namespace))).get(name, &GetParams::default())?;
+
+    let response = client.request_text(request).await;
+    response
+        .and_then(|text| newer_fields::decode(&text).map_err(kube::Error::SerdeError))
+        .map_err(api_error)
+        .with_context(|| format!("Failed to read the Workspace in namespace {namespace:?}"))
 }
 
 /// Lists objects as JSON text, so that one that cannot be decoded does not hide the others.
@@ -117,7 +133,7 @@ fn with_number(objects: &[Box<RawValue>], number: i64) -> anyhow::Result<Vec<Pul
     let matching = objects.iter().filter(|object| may_match(object));
     matching
         .map(|object| {
-            serde_json::from_str(object.get()).map_err(|error| api_error(kube::Error::SerdeError(error)))
+            newer_fields::decode(object.get()).map_err(|error| api_error(kube::Error::SerdeError(error)))
         })
         .collect()
 }
@@ -137,7 +153,7 @@ pub(crate) fn decode_or_warn<T: DeserializeOwned>(object: &RawValue) -> Option<T
         let reason = api_error(kube::Error::SerdeError(error));
         WARNING.call_once(|| Printer.note(&format!("Warning: the output is incomplete. {reason}.")));
     };
-    serde_json::from_str(object.get()).map_err(warn).ok()
+    newer_fields::decode(object.get()).map_err(warn).ok()
 }
 
 /// Returns the Workspace when it satisfies `is_done`, or at the timeout.

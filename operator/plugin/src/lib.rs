@@ -14,7 +14,7 @@
 //! | `state` | `state list`, `state find`, `state adopt`, `cutover` and `recover` |
 //! | `create`, `migrate`, `onboard` | The commands that print manifests |
 //! | `policy`, `ui` | `policy test`, and the local web console |
-//! | `cluster`, `run_records`, `names`, `output`, `generated`, `paths`, `printer` | The requests and the formatting that commands share |
+//! | `cluster`, `newer_fields`, `run_records`, `names`, `output`, `generated`, `paths`, `printer` | The requests and the formatting that commands share |
 
 mod args;
 mod cluster;
@@ -26,6 +26,7 @@ mod inspect;
 mod lifecycle;
 mod migrate;
 mod names;
+mod newer_fields;
 mod onboard;
 mod operation;
 mod output;

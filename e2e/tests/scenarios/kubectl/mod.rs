@@ -2,6 +2,7 @@
 
 mod explain;
 mod generators;
+mod other_servers;
 mod plan_diff;
 mod plugin;
 mod plugin_groups;

@@ -113,7 +113,8 @@ fn the_separate_plugin_creates_reviews_approves_and_plans() -> Result<()> {
     plugin
         .run("bob", "plan app")?
         .expect(0, &["module.note.terraform_data.a", "Plan: 1 to add"])
-        .expect_no("\u{1b}");
+        .expect_no("\u{1b}")
+        .expect_no("Update the plugin");
     check_console(&plugin)?;
     plugin
         .run("bob", &format!("approve app --digest {digest} --yes"))?

@@ -25,6 +25,7 @@ use std::{
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::Workspace;
+use ashlar_command::interrupts::next_signal;
 use kube::{Client, api::ListParams};
 
 use self::{
@@ -109,18 +110,29 @@ pub(crate) async fn run(
     let mut output = Output::new(args.review.output, comparison.is_some(), printer);
     let result = tokio::select! {
         result = submit((connection, client), args, comparison.as_ref(), &requests, &mut output) => result,
-        true = ashlar_command::interrupts::next_signal() => {
-            requests.delete_all(printer).await;
+        true = next_signal() => {
+            printer.note("Stopping the plan. Interrupt the command again to exit now.");
+            clean_up(&requests, printer).await;
             bail!("The plan was cancelled.");
         }
     };
 
     // The requests of a pull request remain, because the operator keeps its previews up to date.
     if submission.commit.is_none() {
-        requests.delete_all(printer).await;
+        clean_up(&requests, printer).await;
     }
     result?;
     output.finish(submission.detailed_exitcode)
+}
+
+/// Signals no longer end the process at this point, and the API server may be unreachable.
+async fn clean_up(requests: &Requests, printer: &Printer) {
+    tokio::select! {
+        // This order listens for signals before the first request is sent.
+        biased;
+        true = next_signal() => printer.note("Warning: a PlanRequest may remain until it expires."),
+        () = requests.delete_all(printer) => {}
+    }
 }
 
 /// `None` without `-f`.
