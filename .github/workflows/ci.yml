@@ -59,8 +59,6 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
-      # The paths of some test fixtures exceed the default limit on Windows.
-      - run: git config --global core.longpaths true
       - uses: actions/checkout@v6
         with:
           persist-credentials: false

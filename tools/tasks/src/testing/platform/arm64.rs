@@ -21,6 +21,7 @@ const KERNEL: Kernel = Kernel {
 
 pub(super) fn test(run: &mut Run<'_>) -> Result<()> {
     super::need(&[COMPILER])?;
+    super::debian::check_prerequisites()?;
     let mut machine = Machine::new(KERNEL)?;
     super::add_target(run, TARGET)?;
 
@@ -39,7 +40,8 @@ pub(super) fn test(run: &mut Run<'_>) -> Result<()> {
         machine.add(&layout::root().join(cases), Path::new("/").join(cases))?;
     }
     for (suite, cases) in RECORDED {
-        let command = format!("ashlar-conformance {suite} {cases} --pending {PENDING}");
+        // The variable selects the directory that has `tests`.
+        let command = format!("CARGO_MANIFEST_DIR=/ ashlar-conformance {suite} {cases} --pending {PENDING}");
         machine.add_case(Container::Restricted, &command);
     }
     run_with_operator(run, machine, &cargo::executable(build(), "ashlar")?)

@@ -28,13 +28,18 @@ pub(super) enum Variant {
     Minimal,
 }
 
+pub(super) fn check_prerequisites() -> Result<()> {
+    super::need(&["mmdebstrap"])?;
+    if !rustix::process::geteuid().is_root() {
+        bail!(Skipped("mmdebstrap needs root".to_owned()));
+    }
+    Ok(())
+}
+
 impl System {
     /// Returns the root directory.
     pub(super) fn root(&self, run: &mut Run<'_>) -> Result<PathBuf> {
-        super::need(&["mmdebstrap"])?;
-        if !rustix::process::geteuid().is_root() {
-            bail!(Skipped("mmdebstrap needs root".to_owned()));
-        }
+        check_prerequisites()?;
 
         let key = hex::encode(Sha256::digest(format!("{self:?}")));
         let directory = layout::cache()?.join("debian");

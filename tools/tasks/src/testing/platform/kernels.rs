@@ -63,6 +63,8 @@ struct Tests {
 }
 
 pub(super) fn test(run: &mut Run<'_>, ashlar: &Path) -> Result<()> {
+    super::debian::check_prerequisites()?;
+
     let build = || {
         cargo(&format!(
             "test --no-run {WORKSPACE} --test programs --test real_providers"
