@@ -445,8 +445,8 @@ serviceAccount:
 
 # Permissions of the operator and its users.
 rbac:
-  # Create the roles and bindings that the operator needs, and the viewer, plan-viewer, editor, integrator, approver
-  # and state-admin ClusterRoles.
+  # Create the roles and bindings that the operator needs, and the viewer, plan-viewer, editor, integrator, approver,
+  # state-admin, submitter and reporter ClusterRoles.
   create: true
   # Add the viewer role to the built-in `view` role, and the editor and integrator roles to `edit` and `admin`.
   aggregate: true

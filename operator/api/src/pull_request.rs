@@ -252,7 +252,7 @@ pub struct WorkspacePreview {
     /// Set if the preview is that of a PlanRequest. It cannot be approved.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub submission: Option<Submission>,
-    /// The CRD shows the description of this field's type instead of this comment.
+    /// Acceptance of the head commit's edits that cannot be previewed, which `submission.notPreviewed` lists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unpreviewed_edits: Option<UnpreviewedEdits>,
     /// User who allowed the preview of a fork's head commit.

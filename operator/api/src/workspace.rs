@@ -139,7 +139,8 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub credential_files: Vec<CredentialFile>,
-    /// The CRD shows the description of this field's type instead of this comment.
+    /// Credentials that only the apply of an approved plan receives. Everything else uses `spec.serviceAccountName`, which
+    /// can then be read-only. It needs Jobs, Landlock, and a PlanPolicy rule that covers every plan and excludes authors.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub apply_identity: Option<ApplyIdentity>,
     /// Provider settings for this Workspace.

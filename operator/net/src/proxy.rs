@@ -62,7 +62,7 @@ impl Proxies {
 
 /// Returns the proxy for a Kubernetes API server, given the `cluster_url` and `proxy_url` of a `kube::Config`.
 ///
-/// `kube` copies `HTTPS_PROXY` into `proxy_url`, but unlike `kubectl` it ignores `NO_PROXY`. There are two cases:
+/// `kube` copies `HTTPS_PROXY` into `proxy_url`, whatever the server's scheme and location. There are two cases:
 ///
 /// - If `configured` is set and differs from `HTTPS_PROXY`, it comes from the kubeconfig, and is returned unchanged.
 /// - Otherwise the environment selects the proxy, and `NO_PROXY` applies. The API server of the Pod's own cluster is

@@ -130,7 +130,7 @@ pub struct PullRequestSettings {
     #[schemars(length(max = 32), inner(length(min = 1, max = 512)))]
     #[x_kube(merge_strategy = ListMerge::Atomic)]
     pub manifest_paths: Vec<String>,
-    /// The CRD shows the description of this field's type instead of this comment.
+    /// Identity with which a submitted manifest is planned, if its Workspace is new or has no identity for previews.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub manifest_identity: Option<PreviewIdentity>,
 }

@@ -8,8 +8,7 @@ use crate::{
     settings::{credentials::CredentialFile, variable::EnvVariable},
 };
 
-/// Credentials that only the apply of an approved plan receives. Everything else uses `spec.serviceAccountName`, which
-/// can then be read-only. It needs Jobs, Landlock, and a PlanPolicy rule that covers every plan and excludes authors.
+/// Credentials that only the apply of an approved plan receives.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct ApplyIdentity {

@@ -70,19 +70,19 @@ pub struct Inline {
 #[serde(transparent)]
 pub struct FileText(#[schemars(length(max = 262_144))] pub String);
 
-/// Reference to a ConfigMap in the Workspace's namespace.
+/// Reference to a ConfigMap.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct ConfigMapRef {
-    /// Name of the ConfigMap, in the Workspace's namespace.
+    /// Name of the ConfigMap. It is in the same namespace, unless `outputs.namespace` applies to it.
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
 }
 
-/// Reference to a Secret in the same namespace.
+/// Reference to a Secret.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct SecretRef {
-    /// Name of the Secret, in the same namespace.
+    /// Name of the Secret. It is in the same namespace, unless `outputs.namespace` applies to it.
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,

@@ -14,7 +14,7 @@ kubectl() {
     # The production guide has created this key.
     'create secret generic state-keys'*) return ;;
     *' --as '* | 'ashlar onboard '* | 'create rolebinding '* | *' secret '*) user=() ;;
-    'ashlar state list '* | 'ashlar state history '* | 'ashlar state adopt'*) user=() ;;
+    'ashlar state adopt'*) user=() ;;
     *'kind: PlanPolicy'* | *'kind: ProviderConfig'* | *'kind: RoleBinding'* | 'wait '*' -f dns.yaml'*) user=() ;;
     *'kind: Notifier'*) user=(--as=lee --as-group=leads) ;;
     'ashlar approve '* | 'ashlar reject '*) user=(--as=bob --as-group=sre) ;;
