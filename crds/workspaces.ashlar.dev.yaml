@@ -47,7 +47,10 @@ spec:
             description: "Desired configuration of the Workspace: the root module, its inputs, and how plans are approved."
             properties:
               applyIdentity:
-                description: The CRD shows the description of this field's type instead of this comment.
+                description: >-
+                  Credentials that only the apply of an approved plan receives. Everything else
+                  uses `spec.serviceAccountName`, which can then be read-only. It needs Jobs,
+                  Landlock, and a PlanPolicy rule that covers every plan and excludes authors.
                 properties:
                   credentialFiles:
                     description: >-

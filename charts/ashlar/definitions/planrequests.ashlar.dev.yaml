@@ -2468,7 +2468,9 @@ spec:
                     - planRequest
                     type: object
                   unpreviewedEdits:
-                    description: The CRD shows the description of this field's type instead of this comment.
+                    description: >-
+                      Acceptance of the head commit's edits that cannot be previewed, which
+                      `submission.notPreviewed` lists.
                     properties:
                       acceptedBy:
                         description: User who accepted the edits.

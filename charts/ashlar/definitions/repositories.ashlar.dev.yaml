@@ -108,7 +108,9 @@ spec:
                         self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$') && duration(self) >=
                         duration('1s') && duration(self) <= duration('8760h')
                   manifestIdentity:
-                    description: The CRD shows the description of this field's type instead of this comment.
+                    description: >-
+                      Identity with which a submitted manifest is planned, if its Workspace is new or
+                      has no identity for previews.
                     properties:
                       configRefs:
                         description: >-

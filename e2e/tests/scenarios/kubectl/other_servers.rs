@@ -72,7 +72,7 @@ fn a_second_interrupt_ends_a_local_plan_without_waiting_for_the_server() -> Resu
     let (sender, unanswered) = mpsc::channel();
     let server = Server::start(move |request| {
         if request.target.contains("/planrequests") {
-            sender.send(request.method)?;
+            sender.send(request.method.clone())?;
             thread::sleep(TIMEOUT * 2);
         }
 

@@ -70,19 +70,19 @@ pub struct Inline {
 #[serde(transparent)]
 pub struct FileText(#[schemars(length(max = 262_144))] pub String);
 
-/// Reference to a ConfigMap.
+/// Reference to a ConfigMap in the Workspace's namespace.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct ConfigMapRef {
-    /// Name of the ConfigMap. It is in the same namespace, unless `outputs.namespace` applies to it.
+    /// Name of the ConfigMap, in the Workspace's namespace.
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
 }
 
-/// Reference to a Secret.
+/// Reference to a Secret in the same namespace.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct SecretRef {
-    /// Name of the Secret. It is in the same namespace, unless `outputs.namespace` applies to it.
+    /// Name of the Secret, in the same namespace.
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
