@@ -270,7 +270,7 @@ impl Tree {
 
     /// The name of the file that has the content. It differs from `name` if a link leads there.
     fn target(&self, name: &str) -> String {
-        let target = canonical(&self.top.join(name)).ok();
+        let target = canonical(self.top.join(name)).ok();
         target
             .and_then(|target| self.name(&target))
             .unwrap_or_else(|| name.to_owned())
