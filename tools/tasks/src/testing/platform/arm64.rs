@@ -18,6 +18,9 @@ const KERNEL: Kernel = Kernel {
     landlock: 6,
     options: "",
 };
+/// Five recorded cases require one of these providers, but use none of its types. They get a test provider instead.
+const SUBSTITUTED: [(&str, &str); 2] = [("random", "3.9.0"), ("tls", "4.3.0")];
+const SUBSTITUTE: &str = "forge.test/studio/snoop/1.0.0/linux_arm64/terraform-provider-snoop_v1.0.0";
 
 pub(super) fn test(run: &mut Run<'_>) -> Result<()> {
     super::need(&[COMPILER])?;
@@ -35,7 +38,7 @@ pub(super) fn test(run: &mut Run<'_>) -> Result<()> {
 
     let conformance = cargo::executable(build(), "ashlar-conformance")?;
     machine.add(&conformance, "/usr/local/bin/ashlar-conformance")?;
-    machine.add(&tools::test_providers_for("arm64")?, "/mirror")?;
+    add_providers(&machine)?;
     for cases in ["tests/lang", "tests/oracle"] {
         machine.add(&layout::root().join(cases), Path::new("/").join(cases))?;
     }
@@ -45,4 +48,16 @@ pub(super) fn test(run: &mut Run<'_>) -> Result<()> {
         machine.add_case(Container::Restricted, &command);
     }
     run_with_operator(run, machine, &cargo::executable(build(), "ashlar")?)
+}
+
+fn add_providers(machine: &Machine) -> Result<()> {
+    let mirror = tools::test_providers_for("arm64")?;
+    machine.add(&mirror, "/mirror")?;
+
+    for (name, version) in SUBSTITUTED {
+        let directory = format!("/mirror/registry.terraform.io/hashicorp/{name}/{version}/linux_arm64");
+        let target = format!("{directory}/terraform-provider-{name}_v{version}");
+        machine.add(&mirror.join(SUBSTITUTE), target)?;
+    }
+    Ok(())
 }

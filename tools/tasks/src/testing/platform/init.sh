@@ -38,7 +38,7 @@ run_in_container() {
 
     echo "$BASHPID" >"$cgroup/cgroup.procs"
     local remount="umount /sys/fs/cgroup && mount -t cgroup2 cgroup2 /sys/fs/cgroup && mount -o remount,bind,$access /sys/fs/cgroup"
-    exec unshare --cgroup --mount bash -c "$remount"' && exec "$@"' bash setpriv "${user[@]}" timeout 40m bash -c "$3"
+    exec unshare --cgroup --mount bash -c "$remount"' && exec "$@"' bash setpriv "${user[@]}" timeout 65m bash -c "$3"
 }
 
 prepare

@@ -1,6 +1,7 @@
 //! The list of parts, which the workflows also use. Pure.
 //!
-//! With short campaigns, a part should take less than 25 minutes on two cores, so that an interruption loses little.
+//! With short campaigns, a part should take less than 25 minutes on two cores, so that an interruption loses little. Only
+//! `arm` takes much longer, because it emulates the processor.
 
 mod ignored;
 #[cfg(test)]
