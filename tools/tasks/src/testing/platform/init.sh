@@ -11,6 +11,8 @@ prepare() {
     mount -t proc proc /proc
     mount -t sysfs sysfs /sys
     mount -t devtmpfs devtmpfs /dev
+    mkdir /dev/pts
+    mount -t devpts devpts /dev/pts
     ln -s /proc/self/fd /dev/fd
     mount -t cgroup2 cgroup2 /sys/fs/cgroup
     echo '+cpu +memory +pids' >/sys/fs/cgroup/cgroup.subtree_control
