@@ -428,6 +428,9 @@ fn check_edits_without_preview(runner: &Runner<'_>, main: &Deployment) -> Result
         bob.plugin(&format!("preview {name} --pull-request {number} --commit {head}"))?;
     }
     fixture.wait_status(&head, StatusState::Success)?;
+
+    // A repeated command also ends, although no Workspace exists that could complete its Operation.
+    bob.plugin(&format!("preview twin --pull-request {number} --commit {head}"))?;
     assert_fails(
         bob.plugin(&format!("approve twin --pull-request {number}")),
         "cannot be approved",

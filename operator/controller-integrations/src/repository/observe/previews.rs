@@ -11,7 +11,6 @@ use ashlar_controller_model::reporting::message::api_error;
 use ashlar_controller_reconciler::cluster::decisions::operations::{ACCEPTED_BY, ORIGINAL_UID};
 use ashlar_policy::Rules;
 use ashlar_report::finding::awaits_acceptance;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::{Resource, ResourceExt};
 
 use crate::{
@@ -91,8 +90,8 @@ async fn decisions(
     ))
 }
 
-/// Finds the users who allowed a preview of a fork's head commit, or accepted the edits that cannot be previewed. An entry is
-/// skipped if it needs no such user, or already records one.
+/// Finds the users who allowed a preview of a fork's head commit, or accepted the edits that cannot be previewed. An entry
+/// gets no user if it needs none, or already records one.
 async fn read_consent(task: &Task, request: &TrackedRequest, targets: &Targets, facts: &mut RequestFacts) {
     let rendering = targets.renderings.get(&request.number());
     let followers = targets.followers(&request.status.target_branch).into_iter();
@@ -102,42 +101,50 @@ async fn read_consent(task: &Task, request: &TrackedRequest, targets: &Targets, 
         let name = target.workspace.name_any();
         let entry = entry::find(&request.status.workspaces, &name);
 
-        if request.status.fork
-            && entry.is_none_or(|entry| entry.allowed_by.is_none())
-            && let Some(user) = requester(task, request, target, None).await
-        {
-            facts.permissions.insert(name.clone(), user);
-        }
-        if let Some(edits) = entry
+        let needs_permission = request.status.fork && entry.is_none_or(|entry| entry.allowed_by.is_none());
+        let awaited_edits = entry
             .filter(|entry| awaits_acceptance(entry))
-            .and_then(|entry| entry.unpreviewed_edits.as_ref())
-            && let Some(user) = requester(task, request, target, Some(&edits.listed_at)).await
+            .and_then(|entry| entry.unpreviewed_edits.as_ref());
+        // No reconcile completes the Operations of a new Workspace, so even a redundant one must be read here.
+        if !needs_permission && awaited_edits.is_none() && !is_added(target) {
+            continue;
+        }
+
+        let operations = verified_operations(task, request, target).await;
+        if needs_permission && let Some(first) = operations.first() {
+            facts
+                .permissions
+                .insert(name.clone(), first.spec.requester.clone());
+        }
+        if let Some(edits) = awaited_edits
+            && let Some(later) = operations
+                .iter()
+                .find(|operation| operation.metadata.creation_timestamp.as_ref() > Some(&edits.listed_at))
         {
-            facts.acceptances.insert(name, user);
+            facts.acceptances.insert(name, later.spec.requester.clone());
         }
     }
 }
 
-/// The verified requester of a `Preview` Operation for the head commit, which was created after `since`.
-async fn requester(
-    task: &Task,
-    request: &TrackedRequest,
-    target: &Target,
-    since: Option<&Time>,
-) -> Option<String> {
+/// The `Preview` Operations for the head commit whose requester is verified, oldest first. Completes the Operations
+/// for a Workspace that the pull request adds.
+async fn verified_operations(task: &Task, request: &TrackedRequest, target: &Target) -> Vec<Operation> {
     let context = task.context();
     let workspace = WorkspaceRef::of(&target.workspace);
-    let operations = context.operations.list(&context.cached_client, &workspace).await;
+    let listed = context.operations.list(&context.cached_client, &workspace).await;
 
-    for operation in operations.ok()?.into_iter().filter(|operation| {
-        is_for_head(operation, request) && operation.metadata.creation_timestamp.as_ref() > since
-    }) {
-        let is_valid = if target.change() == Some(ManifestChange::Added) {
+    let mut verified = Vec::new();
+    for operation in listed
+        .into_iter()
+        .flatten()
+        .filter(|operation| is_for_head(operation, request))
+    {
+        let is_valid = if is_added(target) {
             let owner = request.object.owner_ref(&());
-            let verified = context
+            let result = context
                 .operations
                 .verify_without_workspace(&context.client, &operation, owner);
-            verified.await.unwrap_or_else(|error| {
+            result.await.unwrap_or_else(|error| {
                 tracing::warn!(error = api_error(&error), "failed to verify an Operation");
                 false
             })
@@ -145,10 +152,14 @@ async fn requester(
             is_accepted(&operation, &workspace)
         };
         if is_valid {
-            return Some(operation.spec.requester);
+            verified.push(operation);
         }
     }
-    None
+    verified
+}
+
+fn is_added(target: &Target) -> bool {
+    target.change() == Some(ManifestChange::Added)
 }
 
 /// Whether the Operation is about a preview of the pull request's head commit.

@@ -78,6 +78,8 @@ impl Operations {
 
     /// Completes a `Preview` Operation for a Workspace that does not exist, and returns whether it has succeeded. The
     /// Operation is deleted with `owner`.
+    ///
+    /// The Operation is `Pending` if the operator has already reported that its Workspace is missing.
     pub async fn verify_without_workspace(
         &self,
         client: &Client,
@@ -88,11 +90,16 @@ impl Operations {
         if original_uid.is_some() && original_uid != operation.metadata.uid.as_ref() {
             return Ok(false);
         }
-        if let Some(status) = &operation.status {
-            return Ok(original_uid.is_some() && status.phase == OperationPhase::Succeeded);
-        }
 
-        let (phase, message) = match self.auth_error(client, operation).await? {
+        let is_accepted = operation.annotations().contains_key(ACCEPTED_BY);
+        let auth_error = match operation.status.as_ref().map(|status| status.phase) {
+            None => self.auth_error(client, operation).await?,
+            // A status proves verification. An Operation that a deleted Workspace has accepted is about to fail.
+            Some(OperationPhase::Pending) if original_uid.is_some() && !is_accepted => None,
+            Some(phase) => return Ok(original_uid.is_some() && phase == OperationPhase::Succeeded),
+        };
+
+        let (phase, message) = match auth_error {
             Some(message) => (OperationPhase::Failed, message),
             None => (
                 OperationPhase::Succeeded,

@@ -127,6 +127,33 @@ async fn only_an_accepted_operation_fails_without_its_workspace() {
 }
 
 #[tokio::test]
+async fn a_preview_of_a_new_workspace_is_allowed_after_that_workspace_was_reported_missing() {
+    let fixture = Fixture::new().await;
+    let allow = async || {
+        let operation = serde_json::from_value(fixture.api.get(OPERATION).unwrap()).unwrap();
+        let (operations, client) = (&fixture.context.operations, &fixture.context.client);
+        let verified = operations.verify_without_workspace(client, &operation, None);
+        verified.await.unwrap()
+    };
+
+    request(&fixture, json!({"type": "Preview"}));
+    assert_contains(report_orphan(&fixture).await, "Pending: No Workspace.");
+    assert!(allow().await);
+    assert_contains(phase_and_message(&fixture), "Succeeded");
+
+    for annotations in [
+        json!({ACCEPTED_BY: "deleted"}),
+        json!({ORIGINAL_UID: "restored"}),
+        json!({ORIGINAL_UID: null}),
+    ] {
+        request(&fixture, json!({"type": "Preview"}));
+        let patch = json!({"metadata": {"annotations": annotations}});
+        fixture.api.patch(OPERATION, &patch);
+        assert!(!allow().await, "{patch}");
+    }
+}
+
+#[tokio::test]
 async fn an_operation_does_not_run_against_a_recreated_workspace() {
     let api = accepted().await.api;
     let spec = api.get(WORKSPACE).unwrap()["spec"].take();
