@@ -63,7 +63,7 @@ pub(super) fn aws(environments: usize, endpoint: &str) -> Files {
   region                      = "us-east-1"
   access_key                  = "benchmark"
   secret_key                  = "benchmark"
-  max_retries                 = 1
+  max_retries                 = 3
   s3_use_path_style           = true
   skip_credentials_validation = true
   skip_metadata_api_check     = true

@@ -60,7 +60,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     });
     if args.list {
         for part in &all {
-            println!("{:<24} {}", part.name, part.description);
+            println!("{:<26} {}", part.name, part.description);
         }
         return Ok(());
     }

@@ -10,7 +10,9 @@ provider "aws" {
   secret_key              = "any"
   skip_metadata_api_check = true
   s3_use_path_style       = true
-  max_retries             = 1
+
+  # The number of attempts. The AWS SDK sometimes closes its own connection during a response, and then retries.
+  max_retries = 3
 
   # Every request goes to the mock, including those for ACCOUNT.HOST that read bucket tags.
   http_proxy  = "@AWS@"

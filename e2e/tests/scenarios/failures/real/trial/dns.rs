@@ -44,7 +44,7 @@ impl Subject for Dns {
 #[ignore = "needs BIND and the dns provider"]
 fn long_ready_matches_the_records_in_bind() -> Result<()> {
     let Some(server) = Bind::start()? else {
-        skip::report("named and dig are not on PATH: install the Debian packages bind9 and bind9-dnsutils");
+        skip::report("named and dig are not on PATH: run .ci/install-packages --platforms");
         return Ok(());
     };
     let gateway = Gateway::dns(server.address)?;
