@@ -84,8 +84,11 @@ fn subject(common_name: &str, alternative_names: &[&str]) -> Result<CertificateP
 }
 
 /// Generates a key and writes it to `NAME.key`.
+///
+/// The API server verifies the client's certificate for each request. With rcgen's default, P-384, that takes a tenth of
+/// its CPU time.
 fn create_key(directory: &Path, name: &str) -> Result<KeyPair> {
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     fs::write(directory.join(format!("{name}.key")), key.serialize_pem())?;
     Ok(key)
 }
