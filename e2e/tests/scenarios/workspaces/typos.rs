@@ -28,10 +28,17 @@ use crate::team::ACTIVATION_DELAY;
 
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
-const POLL: Duration = Duration::from_millis(150);
 /// Warnings that the fields of a full example cause even without a mistake.
 const ADVICE: [&str; 2] = ["Resource targeting is in effect", "require can be bypassed"];
 const RESOURCES: &str = "resource \"terraform_data\" \"a\" {}\nresource \"terraform_data\" \"b\" {}\n";
+
+/// Each group of examples has its own test, because a typo takes several seconds on a busy machine.
+#[derive(Clone, Copy, PartialEq)]
+enum Group {
+    MainWorkspace,
+    OtherWorkspaces,
+    OtherKinds,
+}
 
 struct Example<'a> {
     namespace: &'a Namespace,
@@ -52,6 +59,14 @@ impl<'a> Example<'a> {
             manifest,
             kind,
             collection,
+        }
+    }
+
+    fn group(&self) -> Group {
+        match &*self.kind {
+            "Workspace" if self.manifest["metadata"]["name"] == "app" => Group::MainWorkspace,
+            "Workspace" => Group::OtherWorkspaces,
+            _ => Group::OtherKinds,
         }
     }
 
@@ -153,11 +168,11 @@ fn collection(namespace: &Namespace, kind: &str) -> String {
     format!("/apis/ashlar.dev/v1alpha1/{scope}{}", plural(kind))
 }
 
-/// Returns false after the timeout.
+/// Returns false after the timeout. Each poll lists the Workspaces, so long waits poll less often.
 fn poll(timeout: Duration, reached: impl Fn() -> Result<bool>) -> Result<bool> {
-    let end = Instant::now() + timeout;
-    while Instant::now() < end {
-        sleep(POLL);
+    let start = Instant::now();
+    while start.elapsed() < timeout {
+        sleep((start.elapsed() / 3).clamp(Duration::from_millis(150), Duration::from_secs(1)));
         if reached()? {
             return Ok(true);
         }
@@ -249,8 +264,8 @@ fn check_coverage(namespace: &Namespace, examples: &[Example<'_>]) -> Result<()>
     Ok(())
 }
 
-#[test]
-fn every_typo_is_rejected_or_reported() -> Result<()> {
+/// Makes each typo in the examples of `group`, and then calls `check_afterwards` while the operator still runs.
+fn check_typos(group: Group, check_afterwards: impl FnOnce(&Namespace) -> Result<()>) -> Result<()> {
     let bench = Bench::open()?;
     let namespace =
         Namespace::with_values(&bench, "typos", &["identity.serviceAccounts=optional".to_owned()])?;
@@ -282,7 +297,7 @@ fn every_typo_is_rejected_or_reported() -> Result<()> {
     check_coverage(&namespace, &examples)?;
 
     let mut count = 0;
-    for example in &examples {
+    for example in examples.iter().filter(|example| example.group() == group) {
         for site in example.sites() {
             let exception = exceptions::find(&site.path, &site.word);
             if matches!(exception, Some(Exception::Unchecked)) {
@@ -296,26 +311,54 @@ fn every_typo_is_rejected_or_reported() -> Result<()> {
             ensure!(is_noticed, "the typo in {subject} was not rejected or reported");
         }
     }
+    ensure!(count > 0, "the group has no examples");
 
-    let policy = format!("{}/{name}", collection(&namespace, "PlanPolicy"));
-    eventually("the policy has counted its matches", || {
-        let status = namespace.api().get(&policy)?["status"].take();
-        let matches = |rule: &str| status["matches"][rule].as_i64();
-        Ok(status["coveredNamespaces"] == 1
-            && matches("every-plan") > Some(0)
-            && matches("forgets") == Some(0))
-    })?;
-    for (events_namespace, kind, object, reason) in [
-        (name, "Workspace", "app", "SpecWarning"),
-        (name, "ProviderConfig", "kiln", "InputMissing"),
-        (name, "Operation", "request", "WorkspaceNotFound"),
-        ("default", "ClusterProviderConfig", name, "InputMissing"),
-    ] {
-        let selector = format!("--field-selector=involvedObject.kind={kind},involvedObject.name={object}");
-        let events = bench.kubectl(&["-n", events_namespace, "get", "events", &selector])?;
-        ensure!(events.contains(reason), "{kind} has no {reason} event: {events}");
-    }
+    check_afterwards(&namespace)?;
     bench
         .kubectl(&["delete", "planpolicy,clusterproviderconfig", name])
         .map(drop)
+}
+
+fn check_event(bench: &Bench, namespace: &str, kind: &str, name: &str, reason: &str) -> Result<()> {
+    let selector = format!("--field-selector=involvedObject.kind={kind},involvedObject.name={name}");
+    let events = bench.kubectl(&["-n", namespace, "get", "events", &selector])?;
+    ensure!(events.contains(reason), "{kind} has no {reason} event: {events}");
+    Ok(())
+}
+
+#[test]
+fn every_typo_in_the_main_workspace_is_rejected_or_reported() -> Result<()> {
+    check_typos(Group::MainWorkspace, |namespace| {
+        check_event(
+            &namespace.bench,
+            &namespace.name,
+            "Workspace",
+            "app",
+            "SpecWarning",
+        )
+    })
+}
+
+#[test]
+fn every_typo_in_the_other_workspaces_is_rejected_or_reported() -> Result<()> {
+    check_typos(Group::OtherWorkspaces, |_| Ok(()))
+}
+
+#[test]
+fn every_typo_in_the_other_kinds_is_rejected_or_reported() -> Result<()> {
+    check_typos(Group::OtherKinds, |namespace| {
+        let (bench, name) = (&namespace.bench, &*namespace.name);
+        let policy = format!("{}/{name}", collection(namespace, "PlanPolicy"));
+        eventually("the policy has counted its matches", || {
+            let status = namespace.api().get(&policy)?["status"].take();
+            let matches = |rule: &str| status["matches"][rule].as_i64();
+            Ok(status["coveredNamespaces"] == 1
+                && matches("every-plan") > Some(0)
+                && matches("forgets") == Some(0))
+        })?;
+
+        check_event(bench, name, "ProviderConfig", "kiln", "InputMissing")?;
+        check_event(bench, name, "Operation", "request", "WorkspaceNotFound")?;
+        check_event(bench, "default", "ClusterProviderConfig", name, "InputMissing")
+    })
 }
