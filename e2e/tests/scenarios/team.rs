@@ -67,11 +67,14 @@ impl Team {
     /// Binds one of the chart's roles, and waits until the authorizer has seen the binding.
     pub(crate) fn grant(&self, user: &str, role: &str) -> Result<()> {
         let probe = self.bind(user, role)?;
+        let api = self.namespace.api().impersonate(&probe, &[]);
+        let review = json!({"spec": {"namespace": self.namespace.name}}).to_string();
         eventually("the role is granted", || {
-            let rules = self
-                .namespace
-                .kubectl(&["auth", "can-i", "--list", "--as", &probe])?;
-            Ok(rules.contains("ashlar.dev"))
+            let path = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
+            let response: Value = serde_json::from_reader(api.request("POST", path, &review)?)?;
+            Ok(response["status"]["resourceRules"]
+                .to_string()
+                .contains("ashlar.dev"))
         })
     }
 

@@ -147,7 +147,10 @@ impl Browser {
                 self.url()?,
                 self.text("body")?
             );
-            thread::sleep(Duration::from_millis(200));
+            // Each script takes CPU time in three processes, so long waits poll less often.
+            thread::sleep(
+                (start.elapsed() / 2).clamp(Duration::from_millis(200), Duration::from_millis(1500)),
+            );
         }
         Ok(())
     }

@@ -166,7 +166,9 @@ impl Suite {
         match self.environment {
             Environment::Local => cores + 2,
             // They share one API server.
-            Environment::Kubernetes | Environment::Scenarios { .. } => (cores * 4).min(16),
+            Environment::Kubernetes => (cores * 4).min(16),
+            // More would saturate a slow machine, and waiting scenarios still poll and renew their Leases.
+            Environment::Scenarios { .. } => (cores * 3).min(16),
             Environment::Private | Environment::Node => 1,
         }
     }

@@ -64,6 +64,11 @@ pub fn create(api: &Api, namespace: &str, name: &str, limits: &[(&str, &str)]) -
     );
     let used = Map::from_iter(hard.keys().map(|resource| (resource.clone(), json!("0"))));
     api.post(&path, &object("ResourceQuota", name, json!({"hard": hard})))?;
+    // Each admitted request updates the status. That is cheaper without managed fields, which then stay absent.
+    api.patch(
+        &format!("{path}/{name}"),
+        &json!({"metadata": {"managedFields": [{}]}}),
+    )?;
     // Admission rejects a kind whose usage is unknown, and the quota controller takes up to 30 seconds to discover a CRD.
     // It retains a usage that it cannot compute yet, and corrects these zeros whenever it recomputes the quota.
     api.patch(
