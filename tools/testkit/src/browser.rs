@@ -19,6 +19,8 @@ use crate::{http, process};
 /// The member of a WebDriver response that identifies an element.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 const TIMEOUT: Duration = Duration::from_secs(120);
+/// The builds of Chromium, in order of preference. The shell has the same engine, and needs about half the CPU time.
+const PROGRAMS: [&str; 2] = ["chromium-headless-shell", "chromium"];
 const FLAGS: [&str; 11] = [
     "--headless",
     // CI runs as root.
@@ -45,7 +47,8 @@ pub struct Browser {
 impl Browser {
     /// Returns `None` if the Debian packages `chromium` and `chromium-driver` are not installed.
     pub fn start() -> Result<Option<Self>> {
-        let Some((chromium, driver)) = process::find("chromium").zip(process::find("chromedriver")) else {
+        let chromium = PROGRAMS.into_iter().find_map(process::find);
+        let Some((chromium, driver)) = chromium.zip(process::find("chromedriver")) else {
             return Ok(None);
         };
         let (directory, port) = (tempfile::tempdir()?, crate::ports::reserve()?.port());

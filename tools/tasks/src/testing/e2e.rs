@@ -7,8 +7,8 @@ use ashlar_testkit::argo_cd;
 use ashlar_testkit::tools::Group;
 
 use crate::step::{self, Step};
-use crate::testing::node;
 use crate::testing::suite::{Environment, Suite, Values, any};
+use crate::testing::{node, scheduler};
 
 /// Run the end-to-end tests, or those that match a name.
 #[derive(clap::Args)]
@@ -132,6 +132,8 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         None if is_long => vec![select(args)?.step("end to end"), argo_cd_step(args)],
         _ => vec![select(args)?.step("end to end")],
     };
+
+    scheduler::prefer_throughput();
     step::run_all(vec![vec![steps]])
 }
 

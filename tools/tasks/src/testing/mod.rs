@@ -6,6 +6,7 @@ pub(crate) mod fuzz;
 pub(crate) mod node;
 pub(crate) mod platform;
 pub(crate) mod release_check;
+mod scheduler;
 mod suite;
 pub(crate) mod test;
 pub(crate) mod tool_paths;

@@ -12,6 +12,7 @@ use ashlar_testkit::tools::{self, Group};
 use ashlar_testkit::{cargo, layout};
 
 use crate::step::{self, Step};
+use crate::testing::scheduler;
 
 /// Check the formatting and structure, and run the unit tests, the recorded Terraform cases, the upgrade tests and the
 /// core scenarios.
@@ -33,6 +34,8 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     if args.all || args.rest {
         stages.extend(rest::stages());
     }
+
+    scheduler::prefer_throughput();
     step::run_all(stages)
 }
 

@@ -134,6 +134,8 @@ pub(super) const ZIG: Packages = Packages {
     is_relocatable: false,
     ..Packages::new("zig", &["zig==0.15.2"])
 };
+/// For `chrt`, which cannot set the time slice of an ordinary process before version 2.41.
+pub(super) const UTIL_LINUX: Packages = Packages::new("util-linux", &["util-linux==2.42.2"]);
 pub(super) const CARGO_DENY: Packages = Packages::new("cargo-deny", &["cargo-deny==0.19.0"]);
 /// The site generator, the link checker, and the shared library that the latter needs.
 pub(super) const SITE: Packages =

@@ -308,6 +308,11 @@ pub fn zig() -> Result<PathBuf> {
     conda::ZIG.program("zig")
 }
 
+/// Returns the path of the pinned `chrt`, installing it if necessary.
+pub fn chrt() -> Result<PathBuf> {
+    conda::UTIL_LINUX.program("chrt")
+}
+
 /// Returns the path of the pinned `cargo-deny`, installing it if necessary.
 pub fn cargo_deny() -> Result<PathBuf> {
     conda::CARGO_DENY.program("cargo-deny")

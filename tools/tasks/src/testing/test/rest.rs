@@ -89,22 +89,23 @@ pub(super) fn stages() -> Vec<Stage> {
         ..Suite::default()
     };
 
-    // The node tests and the campaigns mostly wait for Pods and timers, so steps that need the CPU run meanwhile.
-    let mut node_lane = vec![Step::new("scenarios on a node", node_tests)];
-    node_lane.extend(comparisons_and_release());
-    vec![
-        vec![compilation, preparation],
-        vec![vec![scenarios.step("other upgrades and scenarios")], node_lane],
-        vec![
-            campaigns(),
-            vec![
-                integration.step("integration tests"),
-                stores.step("stores on a cluster"),
-                with_jobs.step("scenarios with Jobs"),
-                in_production.step("core scenarios in production"),
-            ],
-        ],
-    ]
+    // The steps of the second lane mostly wait for Pods, Leases and timers, so steps that need the CPU run meanwhile.
+    let mut busy = vec![
+        scenarios.step("other upgrades and scenarios"),
+        integration.step("integration tests"),
+    ];
+    busy.extend(comparisons_and_release());
+    let mut waiting = vec![
+        Step::new("scenarios on a node", node_tests),
+        stores.step("stores on a cluster"),
+    ];
+    waiting.extend(campaigns());
+    waiting.extend([
+        with_jobs.step("scenarios with Jobs"),
+        in_production.step("core scenarios in production"),
+    ]);
+
+    vec![vec![compilation, preparation], vec![busy, waiting]]
 }
 
 fn comparisons_and_release() -> Vec<Step> {
