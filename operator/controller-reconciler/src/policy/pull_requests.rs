@@ -9,7 +9,7 @@
 //! A PullRequest's status has an *entry* for each Workspace, with the plans of its previews and the outcome of the
 //! merge. `workspace::read::pull_requests` reads these objects into a `MergedRequests`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{
     ApprovalDecision, ChangeSet, HostReview, MergePhase, PlanKind, PreviewPlan, PullRequest,
@@ -36,6 +36,9 @@ pub(crate) struct MergedRequests {
     pub(crate) workspace: String,
     /// The merged PullRequests that have an entry for the Workspace. Their statuses are authentic.
     pub(crate) objects: Vec<PullRequest>,
+    /// The digests of the Workspace's latest previews in open and merged pull requests. A Workspace can fetch a merge
+    /// before the PullRequest records it.
+    pub(crate) preview_digests: BTreeSet<String>,
     /// The decisions on the previews of merged and other pull requests.
     pub(crate) decisions: PreviewDecisions,
     pub(crate) progress: MergeProgress,

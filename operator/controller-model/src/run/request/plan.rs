@@ -59,8 +59,8 @@ pub struct PlanParams {
     /// cover the provider settings. If the new plan has the same digest without those settings, it keeps this digest.
     #[serde(default)]
     pub unbound_digest: Option<String>,
-    /// The digests that an approval or a rejection may name, such as those of the latest unapplied plan and of merged
-    /// previews. If version 1 of the new plan's digest is among them, the plan keeps it instead of getting version 2.
+    /// The digests that an approval or a rejection may name, such as those of the latest unapplied plan and of previews.
+    /// If version 1 of the new plan's digest is among them, the plan keeps it instead of getting version 2.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub known_digests: BTreeSet<String>,
     /// The digest of the latest plan that had changes and was not applied. The run compares the *destinations* of both

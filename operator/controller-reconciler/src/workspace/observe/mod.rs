@@ -165,7 +165,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
 }
 
 /// The digests that approvals or rejections may already name. They belong to the latest plan that was not applied, the
-/// plan that the spec approves, merged previews and rejected plans.
+/// plan that the spec approves, the previews of open and merged pull requests, and rejected plans.
 ///
 /// Releases of Ashlar compute digests differently. If an earlier release would have given a new plan one of these
 /// digests, the plan keeps that digest. Its approvals and rejections then still count after an upgrade.
@@ -182,7 +182,7 @@ fn known_digests(
     known.extend(latest.cloned());
     known.extend(workspace.spec.approval.approved_plan.clone());
     if let Some(decisions) = decisions {
-        known.extend(previewed_digests(workspace, decisions).cloned());
+        known.extend(decisions.merged.preview_digests.iter().cloned());
     }
 
     // Omit the digests of plans that a later plan has replaced. The later plan may use another destination, such as
@@ -193,22 +193,6 @@ fn known_digests(
         known.extend(rejected_digests(decisions).cloned());
     }
     known
-}
-
-/// The digests of the Workspace's previews in merged pull requests.
-fn previewed_digests<'a>(
-    workspace: &Workspace,
-    decisions: &'a Decisions,
-) -> impl Iterator<Item = &'a String> {
-    decisions
-        .merged
-        .objects
-        .iter()
-        .filter_map(|request| request.status.as_ref())
-        .flat_map(|status| &status.workspaces)
-        .filter(|preview| Some(&preview.name) == workspace.metadata.name.as_ref())
-        .filter_map(|preview| preview.plan.as_ref())
-        .map(|plan| &plan.digest)
 }
 
 fn rejected_digests(decisions: &Decisions) -> impl Iterator<Item = &String> {

@@ -62,7 +62,8 @@ pub(crate) async fn read(
         .collect();
     let held = held_requests(workspace);
     let guards_deletions = plan.is_some_and(|plan| has_guarded_deletions(plan, workspace));
-    let counts_reviews = plan.is_some() && spec.approval.pull_request_reviews.is_some();
+    // Even without a pending plan, the previews matter, because they can decide the digest of the next one.
+    let counts_reviews = spec.approval.pull_request_reviews.is_some();
     if reviewed.is_empty() && held.is_empty() && !guards_deletions && !counts_reviews {
         return Ok(merged);
     }
@@ -73,8 +74,16 @@ pub(crate) async fn read(
         let name = object.name_any();
         is_merged_for(object, &reference.name) || reviewed.contains(&name) || held.contains(&name)
     };
+    let is_listed =
+        |object: &PullRequest| is_relevant(object) || preview_digest(object, &reference.name).is_some();
     let keys = context.pull_request_keys();
-    if let Some(objects) = pull_requests::list(client, &reference.namespace, &keys, is_relevant).await? {
+    if let Some(mut objects) = pull_requests::list(client, &reference.namespace, &keys, is_listed).await? {
+        let digests = objects
+            .iter()
+            .filter_map(|object| preview_digest(object, &reference.name));
+        merged.preview_digests = digests.cloned().collect();
+
+        objects.retain(is_relevant);
         merged.progress = MergeProgress::new(&objects, &reference.name);
         merged.objects = objects;
     }
@@ -139,6 +148,13 @@ fn is_merged_for(object: &PullRequest, workspace: &str) -> bool {
     let status = object.status.as_ref();
     status
         .is_some_and(|status| status.state == PullRequestState::Merged && entry(status, workspace).is_some())
+}
+
+/// The digest of the Workspace's latest preview, unless the pull request was closed without a merge.
+fn preview_digest<'a>(object: &'a PullRequest, workspace: &str) -> Option<&'a String> {
+    let status = object.status.as_ref()?;
+    let preview = entry(status, workspace)?.plan.as_ref()?;
+    (status.state != PullRequestState::Closed).then_some(&preview.digest)
 }
 
 fn fetched_revision(workspace: &Workspace) -> Option<&str> {

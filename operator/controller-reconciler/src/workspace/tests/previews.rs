@@ -1,4 +1,4 @@
-//! The holds of rejected previews.
+//! The effects of previews on a Workspace: the holds of rejected ones, and the digests of approved ones.
 
 use ashlar_api::{Hold, REJECTED_CHANGES, REJECTED_STATE};
 
@@ -355,5 +355,45 @@ async fn a_failed_apply_of_the_previewed_plan_does_not_end_the_hold() {
         fixture.put_merged_request(&[[OTHER, commit, "delete a.db"], REJECTED], "Applied");
         fixture.reconcile().await;
         assert_eq!(hold(&fixture).changes, parse("delete a.db"), "{commit}");
+    }
+}
+
+/// The digests that the next plan may keep from an earlier release.
+async fn known_digests(fixture: &Fixture) -> Vec<String> {
+    fixture.annotate(ashlar_api::REQUESTED_AT);
+    fixture.reconcile().await;
+    let request = fixture.run().request;
+    let RunAction::Plan(params) = &request.action else {
+        panic!("not a plan")
+    };
+    Vec::from_iter(params.known_digests.iter().cloned())
+}
+
+#[tokio::test]
+async fn a_plan_can_keep_the_digest_of_a_preview_before_its_merge_is_recorded() {
+    const PREVIEW: &str = "sha256:cc";
+    let is_known_by_state = [("Open", true), ("Merged", true), ("Closed", false)];
+
+    for (state, is_known) in is_known_by_state {
+        for is_reviewed_on_host in [false, true] {
+            let fixture = Fixture::applied().await;
+            fixture.edit(json!({"pullRequests": {"repositoryRef": {"name": "infra"}}}));
+            fixture.put_request(state, &[[PREVIEW, "head", "update a.db"]], None);
+            if is_reviewed_on_host {
+                fixture.edit(json!({"approval": {"pullRequestReviews": {"url": "https://git.example/infra", "users": [1]}}}));
+            } else {
+                fixture.review(
+                    "bob",
+                    json!({"spec": {"digest": PREVIEW, "pullRequest": "infra-7"}}),
+                );
+            }
+
+            let known = known_digests(&fixture).await;
+            assert_eq!(
+                known.iter().any(|digest| digest == PREVIEW),
+                is_known,
+                "{state}, reviewed on the host: {is_reviewed_on_host}"
+            );
+        }
     }
 }
