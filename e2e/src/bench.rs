@@ -54,11 +54,9 @@ impl Bench {
     }
 
     /// Starts a control plane for one scenario, with the CRDs. It stops when the last clone of the result is dropped.
-    ///
-    /// `prefix` begins the name of its temporary directory.
-    pub fn private(prefix: &str) -> Result<Self> {
+    pub fn private() -> Result<Self> {
         let shared = Self::open()?;
-        let private = PrivateCluster::start(prefix, shared.is_strict)?;
+        let private = PrivateCluster::start(shared.is_strict)?;
         let mut bench = shared.on_cluster(private.cluster.kubeconfig())?;
         bench.private = Some(Arc::new(private));
         Ok(bench)

@@ -3,28 +3,28 @@
 use anyhow::Result;
 use ashlar_testkit::{
     cluster::Cluster,
+    testbed::Scratch,
     tools::{self, Group},
 };
-use tempfile::TempDir;
 
 /// Dropping it kills the programs and removes their data.
 #[derive(Debug)]
 pub(crate) struct PrivateCluster {
     pub(crate) cluster: Cluster,
-    _directory: TempDir,
+    _scratch: Scratch,
 }
 
 impl PrivateCluster {
-    pub(crate) fn start(prefix: &str, is_strict: bool) -> Result<Self> {
-        let directory = tempfile::Builder::new().prefix(prefix).tempdir()?;
+    pub(crate) fn start(is_strict: bool) -> Result<Self> {
+        let scratch = Scratch::with_cluster_in_memory()?;
         let up = if is_strict {
             Cluster::up_strict
         } else {
             Cluster::up
         };
         Ok(Self {
-            cluster: up(directory.path(), &tools::build(&[Group::Kube])?)?,
-            _directory: directory,
+            cluster: up(&scratch.cluster(), &tools::build(&[Group::Kube])?)?,
+            _scratch: scratch,
         })
     }
 }

@@ -22,7 +22,7 @@ const MODULE: &str = r#"
 "#;
 
 fn signal_api_server(signal: Signal) -> Result<()> {
-    let text = fs::read_to_string("/var/lib/cluster/pids/kube-apiserver")?;
+    let text = fs::read_to_string("/run/cluster/pids/kube-apiserver")?;
     let pid = text
         .split_whitespace()
         .next()

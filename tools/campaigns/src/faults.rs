@@ -106,7 +106,7 @@ impl Campaign<'_> {
 pub(crate) fn run(args: &Args) -> Result<()> {
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?;
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers])?;
-    let scratch = Scratch::new()?;
+    let scratch = Scratch::with_cluster_in_memory()?;
     let (logs, worlds) = (scratch.path.clone(), scratch.path.join("worlds"));
     let mut values = kiln::chart_values(&tools, &worlds)?.to_vec();
     values.push("jobs.mode=optional".to_owned());

@@ -26,7 +26,7 @@ fn two_people_sign_in_and_approve_and_others_see_only_what_rbac_allows() -> Resu
     let Some(browser) = start_browser()? else {
         return Ok(());
     };
-    let bench = Bench::private("console")?;
+    let bench = Bench::private()?;
     let (issuer, console, read_only) = deployment::start(&bench)?;
     let namespace = &console.namespace;
     let _operator = Operator::start(namespace, &[])?;

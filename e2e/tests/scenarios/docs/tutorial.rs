@@ -24,7 +24,7 @@ helm() {
 fn the_tutorial_runs_from_installation_to_deletion() -> Result<()> {
     let tools = tools::build(&[Group::KubernetesProvider])?;
     let mirror = tools.path("ASHLAR_KUBERNETES_MIRROR")?;
-    let bench = Bench::private("tutorial")?;
+    let bench = Bench::private()?;
     let helm = ashlar_e2e::tool("ASHLAR_HELM")?;
     let prelude = format!("HELM={helm:?} MIRROR={mirror:?}{PRELUDE}");
     let mut terminal = Terminal::open(&bench, "default")?.with_prelude(prelude);

@@ -223,7 +223,7 @@ fn set_artifact(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
 #[test]
 #[ignore = "needs a build of Flux's source-controller"]
 fn flux_sources_are_watched_and_their_artifacts_verified() -> Result<()> {
-    let bench = Bench::private("flux")?;
+    let bench = Bench::private()?;
     let namespace = Namespace::new(&bench, "flux")?;
     let hosts = Hosts::start()?;
     let _operator = Operator::start(&namespace, &[])?;

@@ -131,7 +131,7 @@ fn apply_as_tofu_controller<'a>(
 #[test]
 #[ignore = "needs a build of Flux's source-controller"]
 fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
-    let bench = Bench::private("flux")?;
+    let bench = Bench::private()?;
     let (namespace, hosts) = (Namespace::new(&bench, "migrate")?, Hosts::start()?);
     let shell = apply_as_tofu_controller(&namespace, "terraform", "network", "default")?;
     // A Workspace of this name has another suffix by default.

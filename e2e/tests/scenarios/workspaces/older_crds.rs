@@ -7,7 +7,7 @@ use serde_json::json;
 
 #[test]
 fn a_workspace_keeps_planning_and_applying() -> Result<()> {
-    let bench = Bench::private("older-crds")?;
+    let bench = Bench::private()?;
     let released = layout::root().join("tests/upgrade/v5/interface/crd.yaml");
     bench.kubectl(&[
         "apply",

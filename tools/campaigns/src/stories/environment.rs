@@ -43,7 +43,7 @@ pub(super) fn run(
     work: impl FnOnce(&Environment<'_>) -> Result<()>,
 ) -> Result<()> {
     let definition = family.definition();
-    let scratch = Scratch::new()?;
+    let scratch = Scratch::with_cluster_in_memory()?;
     let worlds = scratch.path.join("worlds");
     let mut values = kiln::chart_values(tools, &worlds)?.to_vec();
     values.push("sources.permittedNetworks={127.0.0.1/32}".to_owned());

@@ -7,7 +7,7 @@ use anyhow::Result;
 use ashlar_testkit::{process, tools};
 
 /// Linux uses this value since 6.12, and earlier versions ignore it. Longer slices saved no further CPU time.
-const TIME_SLICE: Duration = Duration::from_millis(20);
+const TIME_SLICE: Duration = Duration::from_millis(10);
 
 /// Gives this process and its future descendants the batch policy and a long time slice.
 ///

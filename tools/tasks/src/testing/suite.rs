@@ -97,7 +97,7 @@ impl Suite {
         }
 
         let mut command = self.command(&ashlar)?;
-        let scratch = Scratch::new()?;
+        let scratch = Scratch::with_cluster_in_memory()?;
         let cluster = self.start_cluster(&scratch, &ashlar)?;
         command.envs(
             cluster

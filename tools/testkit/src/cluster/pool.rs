@@ -35,10 +35,10 @@ pub struct Pool {
 impl Pool {
     /// Starts `count` plain control planes.
     pub fn start(count: usize, tools: &Tools) -> Result<Self> {
-        let scratch = Scratch::new()?;
+        let scratch = Scratch::with_cluster_in_memory()?;
         let mut clusters = Vec::new();
         for index in 0..count {
-            let cluster = Cluster::up(&scratch.path.join(index.to_string()), tools)?;
+            let cluster = Cluster::up(&scratch.cluster().join(index.to_string()), tools)?;
             let keys = serde_json::to_vec(&cluster.storage().keys()?)?;
             fs::write(cluster.directory().join(INITIAL_KEYS), keys)?;
             clusters.push(cluster);
@@ -51,8 +51,8 @@ impl Pool {
     }
 
     /// The value for [`VARIABLE`].
-    pub fn directory(&self) -> &Path {
-        &self.scratch.path
+    pub fn directory(&self) -> PathBuf {
+        self.scratch.cluster()
     }
 }
 
@@ -70,7 +70,7 @@ impl Borrowed {
         let mut own_pool = None;
         let directory = match env::var_os(VARIABLE) {
             Some(directory) => PathBuf::from(directory),
-            None => own_pool.insert(Pool::start(1, tools)?).directory().to_owned(),
+            None => own_pool.insert(Pool::start(1, tools)?).directory(),
         };
 
         let (cluster, lock) = loop {

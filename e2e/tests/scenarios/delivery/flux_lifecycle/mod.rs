@@ -113,7 +113,7 @@ fn run(
     values: &[&str],
     cases: &[(&'static str, Case)],
 ) -> Result<()> {
-    let installation = Installation::start(&Bench::private("flux")?, "flux-system", values, cases)?;
+    let installation = Installation::start(&Bench::private()?, "flux-system", values, cases)?;
     let hosts = Hosts::start()?;
     let namespace = &installation.namespace;
     remove_quota(namespace)?;

@@ -17,7 +17,7 @@ fn example(path: &str) -> Result<String> {
 #[test]
 #[ignore = "needs a build of Flux's kustomize-controller"]
 fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
-    let bench = Bench::private("flux")?;
+    let bench = Bench::private()?;
     let (namespace, hosts) = (Namespace::new(&bench, "gitops")?, Hosts::start()?);
     let _controllers = (
         Flux::with_kustomize_controller(&namespace)?,

@@ -56,7 +56,9 @@ impl<'a> Release<'a> {
         let namespace = &self.tenant.namespace;
         let mut helm = Command::new(namespace.release().helm);
         helm.args([verb, self.name, "--namespace", &namespace.name])
-            .env("KUBECONFIG", &namespace.bench.kubeconfig);
+            .env("KUBECONFIG", &namespace.bench.kubeconfig)
+            // Garbage collection takes a large part of the CPU time of a short command.
+            .env("GOGC", "off");
         helm
     }
 }

@@ -106,7 +106,7 @@ fn run_all(values: Values) -> Result<()> {
     let mut examples = Vec::from_iter(load_selected()?);
     examples.retain(|(name, _)| values == Values::Default || !WITHOUT_OPERATOR.contains(&name.as_str()));
     ensure!(!examples.is_empty(), "the manual has no marked examples");
-    let bench = Bench::private("manual")?;
+    let bench = Bench::private()?;
     let mut settings = vec![format!(
         "crds.install=false,providerMirrors={{{}}}",
         bench.mirror.display()

@@ -31,7 +31,7 @@ output "files" {
 #[test]
 #[ignore = "needs a build of Flux's source-controller"]
 fn an_approval_survives_the_merge_although_flux_omits_files() -> Result<()> {
-    let bench = Bench::private("flux")?;
+    let bench = Bench::private()?;
     let fixture = Fixture::start(
         &bench,
         "preview-flux",

@@ -283,7 +283,7 @@ fn long_protection_holds_through_api_server_restarts() -> Result<()> {
 }
 
 fn check_protection_through_restarts(restarts: usize) -> Result<()> {
-    let bench = Bench::private("restarts")?;
+    let bench = Bench::private()?;
     let (tenant, system) = protected(&bench, "restarts")?;
     let _operator = Operator::start(&system, &[])?;
     start_destroy(&tenant, &system)?;

@@ -22,7 +22,8 @@ pub(super) struct NodeCluster {
 
 impl NodeCluster {
     pub(super) fn start(tools: &Tools) -> Result<Self> {
-        let control_plane = Cluster::up_for_node(Path::new("/var/lib/cluster"), tools)?;
+        // `/run` is in memory. On the disk, etcd could stall while images are built or other tests write.
+        let control_plane = Cluster::up_for_node(Path::new("/run/cluster"), tools)?;
         Ok(Self {
             components: kubelet::start(&control_plane, tools)?,
             control_plane,

@@ -6,8 +6,8 @@ use std::process::Command;
 
 use anyhow::{Result, bail};
 use ashlar_testkit::cargo::{self, Profile, WORKSPACE, cargo};
-use ashlar_testkit::layout;
 use ashlar_testkit::tools::Group;
+use ashlar_testkit::{layout, process};
 
 use super::{conformance, core, install, program};
 use crate::release::dist;
@@ -21,26 +21,17 @@ const TARGETS: &str = "--bins --tests";
 const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgrade"];
 /// The scenarios that are repeated with Jobs.
 const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
-/// One written story for each area. `release-check` plays all of them.
-const STORY_SAMPLE: [&str; 17] = [
+/// Written stories of every family. `release-check` plays all of them.
+const STORY_SAMPLE: [&str; 8] = [
     "approval-and-rotations",
-    "destroy-action-and-interruption",
-    "fleet-dependent-polls-first",
     "fleet-restore-workspaces-first",
-    "import-in-child-module",
-    "mixed/failed-update",
-    "mixed/ignored-drift-and-timestamp",
     "mixed/late-approval",
-    "mixed/outage-during-check",
     // This story advances the operator's clock.
     "mixed/rejection-and-reopening",
-    "mixed/split-password",
     "production/killed-jobs",
-    "rejection-and-another-commit",
     "replica-conflict-and-recovery",
     "review-approval-survives-merge",
     "secret-in-output",
-    "wrong-credentials",
 ];
 
 pub(super) fn stages() -> Vec<Stage> {
@@ -67,12 +58,13 @@ pub(super) fn stages() -> Vec<Stage> {
         tools: vec![Group::Providers, Group::Helm],
         ..Suite::default()
     };
-    let scenarios = Suite {
+    let scenarios = e2e::suite("--test scenarios", format!("!{}", core::scenarios()));
+    let upgrades = Suite {
+        targets: "--test upgrade".to_owned(),
+        filter: format!("!{}", core::UPGRADES),
         has_pool: true,
-        ..e2e::suite(
-            "--test scenarios --test upgrade",
-            format!("!{} & !{}", core::scenarios(), core::UPGRADES),
-        )
+        tools: e2e::TOOLS.concat(),
+        ..Suite::default()
     };
     let with_jobs = Suite {
         values: Values::Jobs,
@@ -89,23 +81,25 @@ pub(super) fn stages() -> Vec<Stage> {
         ..Suite::default()
     };
 
-    // The steps of the second lane mostly wait for Pods, Leases and timers, so steps that need the CPU run meanwhile.
-    let mut busy = vec![
-        scenarios.step("other upgrades and scenarios"),
+    // The first lane keeps every core busy, and should end last. The others mostly wait for Pods, Leases and timers.
+    let busy = vec![
+        scenarios.step("other scenarios"),
+        with_jobs.step("scenarios with Jobs"),
+        in_production.step("core scenarios in production"),
         integration.step("integration tests"),
     ];
-    busy.extend(comparisons_and_release());
-    let mut waiting = vec![
+    let mut node_lane = vec![
         Step::new("scenarios on a node", node_tests),
         stores.step("stores on a cluster"),
     ];
-    waiting.extend(campaigns());
-    waiting.extend([
-        with_jobs.step("scenarios with Jobs"),
-        in_production.step("core scenarios in production"),
-    ]);
+    node_lane.extend(campaigns());
+    let mut upgrade_lane = vec![upgrades.step("other upgrades")];
+    upgrade_lane.extend(comparisons_and_release());
 
-    vec![vec![compilation, preparation], vec![busy, waiting]]
+    vec![
+        vec![compilation, preparation],
+        vec![busy, node_lane, upgrade_lane],
+    ]
 }
 
 fn comparisons_and_release() -> Vec<Step> {
@@ -164,12 +158,31 @@ fn quickstart(mode: &str, archive: &Path) -> Result<Command> {
     Ok(command)
 }
 
-/// Whether a documentation comment may contain a code block. rustdoc processes every crate even if none does.
+/// Whether a documentation comment may contain Rust code. rustdoc processes every crate even if none does.
 fn has_doctests() -> bool {
     let mut grep = Command::new("git");
-    grep.args(["grep", "--untracked", "-qE", "^ *//[/!] *```", "--", "*.rs"]);
-    !grep
-        .current_dir(layout::root())
-        .status()
-        .is_ok_and(|status| status.code() == Some(1))
+    grep.args(["grep", "--untracked", "-hoE", "^ *//[/!] *```.*", "--", "*.rs"]);
+    !process::output(grep.current_dir(layout::root())).is_ok_and(|fences| are_text_blocks(&fences))
+}
+
+/// Whether these lines alternately open a `text` block and close it.
+fn are_text_blocks(fences: &str) -> bool {
+    let is_text =
+        |pair: &[&str]| matches!(pair, [start, end] if start.ends_with("```text") && end.ends_with("```"));
+    Vec::from_iter(fences.lines()).chunks(2).all(is_text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_block_that_is_not_marked_as_text_may_be_a_doctest() {
+        assert!(are_text_blocks(
+            "//! ```text\n//! ```\n    /// ```text\n    /// ```\n"
+        ));
+        for fences in ["/// ```\n/// ```\n", "/// ```rust\n/// ```\n", "/// ```text\n"] {
+            assert!(!are_text_blocks(fences), "{fences}");
+        }
+    }
 }
