@@ -36,8 +36,8 @@ pub(crate) struct MergedRequests {
     pub(crate) workspace: String,
     /// The merged PullRequests that have an entry for the Workspace. Their statuses are authentic.
     pub(crate) objects: Vec<PullRequest>,
-    /// The digests of the Workspace's latest previews in open and merged pull requests. A Workspace can fetch a merge
-    /// before the PullRequest records it.
+    /// The digests of the Workspace's latest previews in merged pull requests, and in open ones that may be approved. A
+    /// Workspace can fetch a merge before the PullRequest records it.
     pub(crate) preview_digests: BTreeSet<String>,
     /// The decisions on the previews of merged and other pull requests.
     pub(crate) decisions: PreviewDecisions,

@@ -30,7 +30,7 @@ struct WatchedStatus {
 
 impl WatchedPullRequest {
     /// The index key under which to find the Workspaces that must be reconciled when this PullRequest changes. It is
-    /// `None` unless the pull request is merged, because previews change often and affect no Workspace before the
+    /// `None` unless the pull request is merged, because previews change often and can approve no plan before the
     /// merge.
     pub fn readers(&self) -> Option<ObjectKey> {
         let is_merged = self.status.as_ref()?.state.as_deref() == Some("Merged");

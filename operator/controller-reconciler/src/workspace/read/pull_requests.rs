@@ -74,8 +74,10 @@ pub(crate) async fn read(
         let name = object.name_any();
         is_merged_for(object, &reference.name) || reviewed.contains(&name) || held.contains(&name)
     };
-    let is_listed =
-        |object: &PullRequest| is_relevant(object) || preview_digest(object, &reference.name).is_some();
+    // Reviews on the Git host are read only after the merge, so any open pull request may have some.
+    let is_listed = |object: &PullRequest| {
+        is_relevant(object) || (counts_reviews && preview_digest(object, &reference.name).is_some())
+    };
     let keys = context.pull_request_keys();
     if let Some(mut objects) = pull_requests::list(client, &reference.namespace, &keys, is_listed).await? {
         let digests = objects
@@ -151,9 +153,11 @@ fn is_merged_for(object: &PullRequest, workspace: &str) -> bool {
 }
 
 /// The digest of the Workspace's latest preview, unless the pull request was closed without a merge.
+///
+/// That preview can be among the earlier plans, because an entry is reset if the Workspace fetches the merge first.
 fn preview_digest<'a>(object: &'a PullRequest, workspace: &str) -> Option<&'a String> {
     let status = object.status.as_ref()?;
-    let preview = entry(status, workspace)?.plan.as_ref()?;
+    let preview = entry(status, workspace)?.plans().next()?;
     (status.state != PullRequestState::Closed).then_some(&preview.digest)
 }
 

@@ -308,7 +308,20 @@ impl Fixture {
                 "workspaces": [entry],
             },
         });
-        let mut object: PullRequest = serde_json::from_value(object).unwrap();
+        self.put_signed(serde_json::from_value(object).unwrap());
+    }
+
+    /// Moves the latest preview of `infra-7` to the earlier plans, as happens if its Workspace fetches another revision.
+    fn reset_preview(&self) {
+        let mut object: PullRequest =
+            serde_json::from_value(self.api.get("pullrequests/infra-7").unwrap()).unwrap();
+        let entry = &mut object.status.as_mut().unwrap().workspaces[0];
+        entry.earlier_plans.insert(0, entry.plan.take().unwrap());
+        self.put_signed(object);
+    }
+
+    fn put_signed(&self, mut object: PullRequest) {
+        let name = object.metadata.name.clone().unwrap();
         let keys = self.context.pull_request_keys();
         let mac = pull_request::mac(&object, object.status.as_ref().unwrap(), &keys);
         object.status.as_mut().unwrap().mac = Some(mac);

@@ -372,13 +372,20 @@ async fn known_digests(fixture: &Fixture) -> Vec<String> {
 #[tokio::test]
 async fn a_plan_can_keep_the_digest_of_a_preview_before_its_merge_is_recorded() {
     const PREVIEW: &str = "sha256:cc";
-    let is_known_by_state = [("Open", true), ("Merged", true), ("Closed", false)];
-
-    for (state, is_known) in is_known_by_state {
+    for (state, is_reset, is_known) in [
+        ("Open", false, true),
+        ("Open", true, true),
+        ("Merged", false, true),
+        ("Merged", true, true),
+        ("Closed", false, false),
+    ] {
         for is_reviewed_on_host in [false, true] {
             let fixture = Fixture::applied().await;
             fixture.edit(json!({"pullRequests": {"repositoryRef": {"name": "infra"}}}));
             fixture.put_request(state, &[[PREVIEW, "head", "update a.db"]], None);
+            if is_reset {
+                fixture.reset_preview();
+            }
             if is_reviewed_on_host {
                 fixture.edit(json!({"approval": {"pullRequestReviews": {"url": "https://git.example/infra", "users": [1]}}}));
             } else {
@@ -392,8 +399,24 @@ async fn a_plan_can_keep_the_digest_of_a_preview_before_its_merge_is_recorded() 
             assert_eq!(
                 known.iter().any(|digest| digest == PREVIEW),
                 is_known,
-                "{state}, reviewed on the host: {is_reviewed_on_host}"
+                "{state}, reset: {is_reset}, reviewed on the host: {is_reviewed_on_host}"
             );
         }
     }
+}
+
+#[tokio::test]
+async fn an_open_pull_request_without_a_decision_does_not_affect_the_digest() {
+    let fixture = Fixture::applied().await;
+    fixture.edit(json!({"pullRequests": {"repositoryRef": {"name": "infra"}}}));
+    fixture.put_numbered_request(6, "Open", &[["sha256:cc", "head", "update a.db"]], None);
+    fixture.put_request("Merged", &[["sha256:dd", "head", "update a.db"]], None);
+    fixture.review(
+        "bob",
+        json!({"spec": {"digest": "sha256:dd", "pullRequest": "infra-7"}}),
+    );
+
+    let known = known_digests(&fixture).await;
+    assert!(known.contains(&"sha256:dd".to_owned()), "{known:?}");
+    assert!(!known.contains(&"sha256:cc".to_owned()), "{known:?}");
 }
