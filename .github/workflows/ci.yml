@@ -21,7 +21,7 @@ jobs:
     # enable controllers in the root cgroup, which fails in a private cgroup namespace because its root has processes.
     container:
       image: rust:1.100-bookworm
-      options: --privileged --init --cgroupns=host
+      options: --privileged --init --cgroupns=host --shm-size=8g
     steps:
       - uses: actions/checkout@v6
         with:

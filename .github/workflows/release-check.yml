@@ -59,7 +59,7 @@ jobs:
     # As in ci.yml. The tests with Argo CD also create network namespaces.
     container:
       image: rust:1.100-bookworm
-      options: --privileged --init --cgroupns=host
+      options: --privileged --init --cgroupns=host --shm-size=8g
     steps:
       - uses: actions/checkout@v6
         with:

@@ -11,7 +11,7 @@ use crate::process::ExitHook;
 
 const DISK: &str = "/tmp";
 const MEMORY: &str = "/dev/shm";
-/// Room for several control planes. A container usually has only 64 MiB.
+/// Enough for several control planes. A container usually has only 64 MiB.
 const MIN_FREE_BYTES: u64 = 4 << 30;
 /// The second attempt removes files that other processes wrote while they were being killed.
 const REMOVE: &str = r#"rm -rf "$@" || { sleep 1; rm -rf "$@"; }"#;
@@ -32,12 +32,13 @@ impl Scratch {
         Ok(Self { path, cleanup })
     }
 
-    /// Like [`Self::new`], but [`Self::cluster`] is a link to a directory in memory, if the machine has room for it.
+    /// Like [`Self::new`], but [`Self::cluster`] is a link to a directory in memory, if the machine has the capacity.
     ///
     /// While other tests keep the disk busy, etcd could otherwise stall until its requests time out.
     pub fn with_cluster_in_memory() -> Result<Self> {
-        let has_room = statvfs(MEMORY).is_ok_and(|space| space.f_bavail * space.f_frsize >= MIN_FREE_BYTES);
-        if !has_room {
+        let has_capacity =
+            statvfs(MEMORY).is_ok_and(|space| space.f_bavail * space.f_frsize >= MIN_FREE_BYTES);
+        if !has_capacity {
             return Self::new();
         }
 

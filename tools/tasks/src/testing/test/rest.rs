@@ -22,9 +22,11 @@ const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgr
 /// The scenarios that are repeated with Jobs.
 const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
 /// Written stories of every family. `release-check` plays all of them.
-const STORY_SAMPLE: [&str; 8] = [
+const STORY_SAMPLE: [&str; 9] = [
     "approval-and-rotations",
     "fleet-restore-workspaces-first",
+    // This story has a database.
+    "mixed/failed-update",
     "mixed/late-approval",
     // This story advances the operator's clock.
     "mixed/rejection-and-reopening",
