@@ -92,6 +92,14 @@ fn outputs_outlast_a_foreground_deletion_and_a_handover_but_not_the_resources() 
     fleet.create("old", &text, spec.clone())?;
     let original = uids()?;
 
+    // Without a dependent that blocks it, the foreground deletion can end before the garbage collector reaches the outputs.
+    let owner = json!({
+        "apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "name": "old",
+        "uid": namespace.workspace("old")?["metadata"]["uid"], "blockOwnerDeletion": true,
+    });
+    let metadata = json!({"name": "blocker", "ownerReferences": [owner], "finalizers": ["example.com/keep"]});
+    namespace.apply_all([json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata})])?;
+
     fleet.edit("old", json!({"approval": {"policy": "Manual"}}))?;
     fleet.kubectl("delete workspace old --cascade=foreground --wait=false")?;
     namespace.pending("old", "")?;
@@ -105,6 +113,8 @@ fn outputs_outlast_a_foreground_deletion_and_a_handover_but_not_the_resources() 
                 == "Lease Lease")
         },
     )?;
+    fleet.kubectl(r#"patch configmap blocker --patch={"metadata":{"finalizers":null}}"#)?;
+
     let mut plugin = namespace.bench.cli();
     plugin
         .arg0("kubectl-ashlar")
