@@ -2,8 +2,8 @@
 
 use std::env;
 
-/// Links unoptimized binaries at a fixed address. They have half a million relocations, which would otherwise take most
-/// of their start-up time, twice for each provider. Optimized binaries remain position-independent.
+/// Links unoptimized binaries at a fixed address. Their many relocations would otherwise slow down each start, and
+/// they start twice for each provider. Optimized binaries remain position-independent.
 pub(crate) fn configure() {
     let variable = |name: &str| env::var(name).unwrap_or_default();
     if variable("PROFILE") == "debug"
