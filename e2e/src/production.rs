@@ -19,7 +19,7 @@ use crate::{Bench, Reader, eventually};
 
 /// The Secret with the key that encrypts the states.
 const KEY_SECRET: &str = "state-keys";
-const POLL: Duration = Duration::from_millis(300);
+const POLL: Duration = Duration::from_secs(1);
 const ADMISSION: &str = "/apis/admissionregistration.k8s.io/v1beta1";
 /// The endings of the names of the chart's PlanPolicies, as a message names their rules.
 const CHART_POLICIES: [&str; 2] = ["-two-person/", "-confirm-destroys/"];

@@ -116,9 +116,11 @@ fn scenarios(size: Size) -> [Part; 2] {
     let admission = ADMISSION_SCENARIOS.map(|name| Some(name.to_owned()));
     [
         part(
-            "state-edits-with-jobs",
-            "The scenario of state edits, with Jobs",
-            Work::ScenariosWithJobs("test(operations::the_state_is_edited)".to_owned()),
+            "scenarios-with-jobs",
+            "The scenarios of state edits and late approvals, with Jobs",
+            Work::ScenariosWithJobs(
+                "test(operations::the_state_is_edited) | test(gate::late_approval::)".to_owned(),
+            ),
         ),
         part(
             "oldest-kubernetes",

@@ -19,8 +19,8 @@ use crate::testing::{e2e, node};
 const TARGETS: &str = "--bins --tests";
 /// The test targets that need a cluster.
 const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgrade"];
-/// The scenarios that are repeated with Jobs.
-const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
+/// The scenarios that are repeated with Jobs. `release-check` repeats others.
+const JOB_SAMPLE: [&str; 2] = ["gate::approval::", "provider_configs::"];
 /// Written stories of every family. `release-check` plays all of them.
 const STORY_SAMPLE: [&str; 9] = [
     "approval-and-rotations",
